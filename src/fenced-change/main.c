@@ -10,10 +10,13 @@
 #include "qemu/activity.h"
 #include "qemu/change.h"
 #include "without-libvirt.h"
+#include "writes.h"
 
 #include <sys/socket.h>
 
 enum { CONNECT_SEC = 60 };
+/* Healthy storage has answered by then. */
+#define WRITES_USEC (250 * USEC_PER_MSEC)
 
 static bool is_signal(uint32_t kind) {
         return kind == CHANGE_SIGNAL || kind == CHANGE_SIGNAL_FOR_REBOOT;
@@ -31,10 +34,13 @@ static bool request_is_valid(const ChangeRequest *request) {
                        request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES ||
                        request->kind == CHANGE_READ_LOG || request->kind == CHANGE_LOCATE_DISKS;
 
-        return request->kind > 0 && request->kind < _CHANGE_KIND_MAX &&
-               memchr(request->uri, '\0', sizeof(request->uri)) &&
-               memchr(request->uuid, '\0', sizeof(request->uuid)) &&
-               (has_uri ? request->uuid[0] == '\0' : wire_is_uuid(request->uuid) && request->uri[0] == '\0');
+        if (request->kind == 0 || request->kind >= _CHANGE_KIND_MAX || !IS_TEXT(request->uri) ||
+                !IS_TEXT(request->uuid))
+                return false;
+        if (has_uri)
+                return request->uuid[0] == '\0';
+        return wire_is_uuid(request->uuid) &&
+               (request->kind == CHANGE_AWAIT_WRITES ? !strchr(request->uri, '/') : request->uri[0] == '\0');
 }
 
 static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
@@ -46,9 +52,11 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
         return *connection ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static void report_exit(void) {
+/* The worker checks the writes itself. While this process is destroying, it would have to start another one to observe them. */
+static void report_exit(const QemuDomain *qemu) {
         const ChangeReply reply = { .detail = CHANGE_EXITED };
 
+        (void) writes_await(qemu, SEARCH_INSTANCE, now_monotonic() + WRITES_USEC);
         (void) ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
@@ -122,6 +130,14 @@ static int send_log_end(const char *name) {
         return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
+static int send_end_of_writes(const ChangeRequest *request) {
+        const QemuDomain qemu = qemu_domain(request->uri, request->uuid);
+        const ChangeReply reply = writes_await(&qemu,
+                request->depth == READ_STATUS ? SEARCH_INSTANCE : SEARCH_OR_DEFINITION, budget_end(request));
+
+        return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+}
+
 /* Returns a negative errno if this process should exit. */
 static int serve_request(const ChangeRequest *request, virConnectPtr *connection) {
         if (request->kind == CHANGE_OPEN_READ_ONLY)
@@ -132,6 +148,8 @@ static int serve_request(const ChangeRequest *request, virConnectPtr *connection
                 return send_log_end(request->uri);
         if (request->kind == CHANGE_LOCATE_DISKS)
                 return send_locations(request);
+        if (request->kind == CHANGE_AWAIT_WRITES)
+                return send_end_of_writes(request);
         ChangeReply reply = execute_request(request, connection);
         if (is_logged(request->kind))
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),

@@ -41,9 +41,10 @@ libworker = static_library('worker',
         'sources/pending-start.c',
         'sources/records.c',
         'sources/storage.c',
-        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, xml_dep])
+        'sources/writes.c',
+        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, writes_dep, xml_dep])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
-        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, xml_dep])
+        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, writes_dep, xml_dep])
 
 fenced_worker = executable('fenced-worker', 'main.c', dependencies: worker_dep, install: true,
         install_dir: libexecdir)

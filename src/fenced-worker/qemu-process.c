@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "basic/pidfd.h"
 #include "libvirt/event-loop.h"
+#include "qemu/halted.h"
 #include "qemu/helper-record.h"
 #include "qemu/procfs.h"
 #include "worker/job.h"
@@ -12,6 +13,9 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+
+/* The kernel has no event for a process that halts. */
+#define HALT_POLL_USEC (100 * USEC_PER_MSEC)
 
 int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -129,7 +133,7 @@ static pid_t find_by_pid_file(const QemuDomain *qemu) {
         pid_t pid = 0;
         _cleanup_close_ int fd = qemu->name[0] ? qemu_pid_file_open(qemu, &pid) : -1;
 
-        return fd >= 0 && qemu_holds_lock(fd, pid) ? pid : 0;
+        return fd >= 0 && qemu_holds_lock(fd, pid) && !qemu_is_halted(qemu->proc, pid) ? pid : 0;
 }
 
 enum { OTHER_DOMAINS_MAX = 4096 };
@@ -200,6 +204,16 @@ static QemuFound check_leftover(const QemuDomain *qemu, const Leftovers *leftove
         return found > QEMU_NONE && is_of_later_instance(qemu, killed, &stat) ? QEMU_NONE : found;
 }
 
+/* The process of an asynchronous teardown has QEMU's command line, but only frees its memory. The writes that it holds up count with their
+ * disks. */
+static bool can_run_guest(const QemuDomain *qemu, int proc, pid_t pid) {
+        ProcessStat stat = {};
+
+        if (process_stat(proc, pid, &stat) >= 0 && starts_with(stat.comm, "cleanup/"))
+                return false;
+        return !qemu_is_halted(qemu->proc, pid);
+}
+
 static QemuFound find_process(const QemuDomain *qemu, const QemuKilled *killed, pid_t *ret_pid) {
         _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
         Leftovers leftovers = { killed };
@@ -221,7 +235,7 @@ static QemuFound find_process(const QemuDomain *qemu, const QemuKilled *killed, 
                                              : check_process(qemu, dirfd(dir), pid);
                 if (candidate == QEMU_UNKNOWN)
                         return candidate;
-                if (candidate != QEMU_NONE) {
+                if (candidate != QEMU_NONE && can_run_guest(qemu, dirfd(dir), pid)) {
                         found = candidate;
                         found_pid = pid;
                 }
@@ -242,6 +256,16 @@ QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
         return find_process(qemu, NULL, ret_pid);
 }
 
+int qemu_await_end(const QemuDomain *qemu, int pidfd, pid_t pid, uint64_t deadline_usec) {
+        while (!qemu_is_halted(qemu->proc, pid)) {
+                int r = loop_wait(pidfd, NULL, min_usec(now_monotonic() + HALT_POLL_USEC, deadline_usec));
+
+                if (r != 0 || now_monotonic() >= deadline_usec)
+                        return r;
+        }
+        return 1;
+}
+
 QemuFound qemu_wait_for_exit(
         const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid) {
         for (;;) {
@@ -259,7 +283,7 @@ QemuFound qemu_wait_for_exit(
                         continue;
                 if (pidfd < 0)
                         return QEMU_UNKNOWN;
-                int r = loop_wait(pidfd, NULL, deadline_usec);
+                int r = qemu_await_end(qemu, pidfd, pid, deadline_usec);
                 if (r < 0)
                         errno = -r;
                 if (r <= 0)

@@ -30,6 +30,9 @@ typedef enum QemuFound {
 /* Searches all processes for "-uuid UUID" or the lock on the domain's PID file. Sets *ret_pid only on a match. */
 QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid);
 
+/* Returns 1 once the process has exited or halted (halted.h), 0 at the deadline, or a negative errno. Dispatches events meanwhile. */
+int qemu_await_end(const QemuDomain *qemu, int pidfd, pid_t pid, uint64_t deadline_usec);
+
 /* An instance whose process in the PID file has exited. That may have been a wrapper, with QEMU as its child. */
 typedef struct QemuKilled {
         DomainInstance instance; /* zero if unknown */

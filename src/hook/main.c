@@ -6,12 +6,16 @@
 
 #include "basic/log.h"
 #include "basic/names.h"
+#include "basic/unix-connect.h"
 #include "channel/socket-access.h"
 #include "hook.h"
+#include "ipc/change-protocol.h"
 #include "qemu/domain-files.h"
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "state/files.h"
+#include "writes/disk-record.h"
+#include "writes/disk-search.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -33,6 +37,7 @@ enum {
         ALONE_MSEC = 1500,
         GRACE_MSEC = 50, /* for request_retry() */
         START_ALL_MSEC = 20000,
+        WRITES_MSEC = 60000, /* for fenced-change; the hook does not wait */
 };
 
 /* libvirt calls the hook with migrate (if the domain arrives), prepare, start, started, stopped and release, in this order, and with
@@ -158,6 +163,33 @@ static void update_helpers(const char *name, const char *uuid, const HookPhase *
                 log_warning_errno(r, "Domain %s: cannot record its helper processes: %m", name);
 }
 
+/* Without this, the domain would not count as off when its storage fails later. */
+static void have_writes_observed(const QemuDomain *qemu) {
+        _cleanup_close_ int fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        ChangeRequest request = { .kind = CHANGE_AWAIT_WRITES, .budget_msec = WRITES_MSEC };
+
+        COPY_STRING(request.uuid, qemu->uuid);
+        COPY_STRING(request.uri, qemu->name);
+        if (fd >= 0)
+                (void) ipc_send(fd, IPC_CHANGE_REQUEST, &request, sizeof(request), 0);
+}
+
+/* At the start, the disks are still where QEMU has opened them. At the stop, they include those that were attached since. */
+static void update_disks(const char *name, const char *uuid, const HookPhase *phase) {
+        const QemuDomain qemu = qemu_domain(name, uuid);
+        bool has_stopped = streq(phase->operation, "stopped");
+
+        if (phase->units & UNITS_STOP)
+                disk_record_forget_final(&qemu);
+        if (!has_stopped && !streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
+                return;
+        int r = disk_search("", &qemu, SEARCH_INSTANCE);
+        if (r < 0)
+                log_warning_errno(r, "Domain %s: cannot record its disks: %m", name);
+        if (has_stopped && !disk_record_is_empty(&qemu))
+                have_writes_observed(&qemu);
+}
+
 static bool has_units_for_phase(const HookPhase *phase, const Channels *channels) {
         return (channels->own_socket && phase->units & UNITS_SOCKET) ||
                (channels->binds.n > 0 && phase->units & UNITS_DIAL);
@@ -204,6 +236,7 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
+        update_disks(name, channels.uuid, phase);
         r = phase->record ? phase->record(name, channels.uuid) : log_marker_error(name, recorded);
         if (!is_prepare)
                 start_gate_end_start(channels.uuid);

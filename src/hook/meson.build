@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 libhook = static_library('hook', 'activity.c', 'channel-units.c', 'lifecycle.c', 'start-gate.c',
-        dependencies: [channel_dep, gate_dep, libsystemd])
-hook_dep = declare_dependency(link_with: libhook, include_directories: include_directories('.'), dependencies: [channel_dep, gate_dep, libsystemd])
+        dependencies: [channel_dep, gate_dep, libsystemd, writes_dep])
+hook_dep = declare_dependency(link_with: libhook, include_directories: include_directories('.'), dependencies: [channel_dep, gate_dep, libsystemd, writes_dep])
 
 # In sbin, because libvirtd's AppArmor profile lets its children execute programs there (PUx), but nothing below
 # /usr/lib/fence-virt, not even through a symlink. install-wrapper moves it there.

@@ -12,6 +12,7 @@ libvirt_host_dep = declare_dependency(include_directories: libvirt_host_inc, dep
         'gate/start-lock.c',
         'gate/start-rule.c',
         'qemu/daemon-uri.c',
+        'qemu/halted.c',
         'qemu/hook-state.c',
         'qemu/migration-state.c',
         'qemu/procfs.c',
@@ -29,6 +30,9 @@ disks_dep = declare_dependency(dependencies: [libvirt_host_dep, systemd_client_d
 storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_library('storage',
         'storage/block-devices.c', 'storage/boot-device.c', 'storage/exported.c', 'storage/filesystems.c', 'storage/search.c',
         'storage/storage.c', dependencies: disks_dep))
+
+writes_dep = declare_dependency(dependencies: [domain_files_dep, storage_dep], link_with: static_library('writes',
+        'writes/disk-record.c', 'writes/disk-search.c', 'writes/write-rule.c', dependencies: [domain_files_dep, storage_dep]))
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {

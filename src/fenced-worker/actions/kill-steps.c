@@ -12,6 +12,7 @@
 #include "qemu/procfs.h"
 #include "sources/evaluate.h"
 #include "sources/files.h"
+#include "sources/writes.h"
 
 /* Not every step of a migration emits an event. */
 #define POLL_USEC (50 * USEC_PER_MSEC)
@@ -82,6 +83,7 @@ static ActionOutcome begin_kill(KillActions *actions, const KillProgress *progre
                 actions->intent->content.only_here = false;
         record_intent(
                 actions, progress); /* now: a restarted executor must see that this domain is being fenced */
+        observer_record_disks(o);
         if (!is_first_target)
                 return OUTCOME_DONE;
         if (progress->stage == KILL_AFTER_QUIET_BEGIN)

@@ -11,11 +11,14 @@
 #include <stdio.h>
 
 #define CHECK_OTHERS "Check that it runs on no other host"
+#define RESTORE_PATH "Restore the path to that storage, or switch this host off"
+#define MAY_WRITE    "Process $p has not exited, and a write may still reach the disk $d. " RESTORE_PATH
 #define START_HERE   "If it is not, start it here with virsh"
 
 /* A dollar sign and a letter stand for a member of CauseDetails; see detail(). */
 static const struct {
         const char *name, *text;
+        bool has_process; /* a process is left, and the domain's disks may say why */
 } causes[_CAUSE_MAX] = {
         [CAUSE_NONE] = { "none", "" },
 
@@ -37,9 +40,14 @@ static const struct {
                 "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain" },
         [CAUSE_LEFTOVER] = { "leftover", "libvirt says shut off, but QEMU process $p still exists" },
         [CAUSE_EXITING] = { "exiting",
-                "libvirt says shut off, but process $p, a QEMU or its helper, is still exiting and may belong to the domain" },
+                "libvirt says shut off, but process $p, a QEMU or its helper, is still exiting and may belong to the domain",
+                true },
         [CAUSE_PROCESSES_UNKNOWN] = { "processes-unknown",
                 "libvirt says shut off, but checking for a QEMU process failed: $e" },
+        [CAUSE_WRITES_PENDING] = { "writes-pending",
+                "The guest has stopped, but a write may still reach its disk $d. " RESTORE_PATH },
+        [CAUSE_WRITES_UNKNOWN] = { "writes-unknown",
+                "The guest has stopped, but its writes may not have ended: $e" },
         [CAUSE_SAVED] = { "saved",
                 "Would resume from its managed save image. An off request sets that aside" },
         [CAUSE_OPERATION] = { "operation", "The domain is being destroyed or restarted" },
@@ -76,7 +84,8 @@ static const struct {
                 "Nothing was done: the domain was restarted after this request. Retry to fence the new instance" },
         [CAUSE_NO_GRANT] = { "no-grant", "$e" },
         [CAUSE_DESTROY_FAILED] = { "destroy-failed", "Destroy failed: $e" },
-        [CAUSE_NOT_EXITED] = { "not-exited", "QEMU process $p still exists after the domain was stopped" },
+        [CAUSE_NOT_EXITED] = { "not-exited", "QEMU process $p still exists after the domain was stopped",
+                true },
         [CAUSE_NO_STOP_EVENT] = { "no-stop-event",
                 "QEMU exited, but libvirt did not report whether the domain had migrated away first" },
         [CAUSE_LEFT] = { "left",
@@ -128,6 +137,8 @@ static const char *detail(char letter, const CauseDetails *details, const char *
                 return details->activity;
         case 'c':
                 return details->name_in_command;
+        case 'd':
+                return details->disks;
         case 'e':
                 return details->error;
         case 'n':
@@ -157,7 +168,8 @@ void cause_describe(Cause cause, const CauseDetails *details, char ret[static CA
         assert(cause < _CAUSE_MAX && causes[cause].text);
         (void) snprintf(pid, sizeof(pid), "%d", details->pid);
         ret[0] = '\0';
-        for (const char *p = causes[cause].text; *p; p++) {
+        const char *text = causes[cause].has_process && details->disks[0] ? MAY_WRITE : causes[cause].text;
+        for (const char *p = text; *p; p++) {
                 copy_string_sized(ret + n, CAUSE_TEXT_SIZE - n,
                         *p == '$' ? detail(*++p, details, pid) : (const char[]){ *p, '\0' });
                 n += strlen(ret + n);

@@ -23,6 +23,8 @@ typedef enum Cause {
         CAUSE_LEFTOVER,
         CAUSE_EXITING,
         CAUSE_PROCESSES_UNKNOWN,
+        CAUSE_WRITES_PENDING,
+        CAUSE_WRITES_UNKNOWN,
         CAUSE_SAVED,
         CAUSE_OPERATION,
         CAUSE_OWN_KILL,
@@ -93,12 +95,13 @@ typedef struct CauseDetails {
         const char *name_in_command;
         const char *error; /* of the last source or action that has failed */
         const char *storage; /* why it is not local */
+        const char *disks; /* those whose writes are not known to have ended, or "" */
         const char *activity;
         int pid; /* of the last process that was found */
         bool may_be_absent; /* AllowAbsent= has the domain */
 } CauseDetails;
 
-enum { CAUSE_TEXT_SIZE = 1024 };
+enum { CAUSE_TEXT_SIZE = 1024, CAUSE_DISKS_SIZE = 112 };
 
 /* A sentence without its period. If the cause needs libvirt, a clause about the domain. */
 void cause_describe(Cause cause, const CauseDetails *details, char ret[static CAUSE_TEXT_SIZE]);

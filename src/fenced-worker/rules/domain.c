@@ -13,13 +13,30 @@ static Knowledge unknown(Cause cause) {
         return known(STANDING_UNKNOWN, cause);
 }
 
+Cause domain_write_obstacle(Evaluation *e) {
+        static const Cause causes[_WRITES_MAX] = {
+                [WRITES_UNKNOWN] = CAUSE_WRITES_UNKNOWN,
+                [WRITES_PENDING] = CAUSE_WRITES_PENDING,
+                [WRITES_ENDED] = CAUSE_NONE,
+        };
+
+        return is_local_qemu(e) ? causes[fact_writes(e)] : CAUSE_NONE;
+}
+
+/* For a domain without a process. */
+static Knowledge confirm_by_writes(Evaluation *e) {
+        Cause cause = domain_write_obstacle(e);
+
+        return cause != CAUSE_NONE ? unknown(cause) : known(STANDING_STOPPED, CAUSE_NONE);
+}
+
 /* libvirt 9.0 reports a successful destroy while the process is stuck in the kernel, and may still write to the disk. */
 static Knowledge confirm_by_processes(Evaluation *e) {
         if (!is_local_qemu(e))
                 return known(STANDING_STOPPED, CAUSE_NONE);
         switch (fact_processes(e)) {
         case PROCESSES_NONE:
-                return known(STANDING_STOPPED, CAUSE_NONE);
+                return confirm_by_writes(e);
         case PROCESSES_RUNNING:
                 return known(STANDING_RUNNING, CAUSE_LEFTOVER);
         case PROCESSES_EXITING:
@@ -81,7 +98,7 @@ static Knowledge locate_by_files(Evaluation *e) {
         if (status.exists != PRESENCE_NO && status.activity != ACTIVITY_QUIET)
                 return unknown(CAUSE_NOT_QUIET);
         Cause cause = start_obstacle(e);
-        return cause != CAUSE_NONE ? unknown(cause) : known(STANDING_STOPPED, CAUSE_NONE);
+        return cause != CAUSE_NONE ? unknown(cause) : confirm_by_writes(e);
 }
 
 Knowledge domain_locate(Evaluation *e) {
@@ -413,7 +430,7 @@ static Cause absence_of_undefined(Evaluation *e) {
         if (libvirt_answers(e))
                 return confirm_by_processes(e).cause;
         return start_obstacle(e)
-                       ?: fact_processes(e) == PROCESSES_NONE ? CAUSE_NONE
+                       ?: fact_processes(e) == PROCESSES_NONE ? domain_write_obstacle(e)
                                                               : CAUSE_PROCESS_IN_DOUBT;
 }
 
@@ -455,7 +472,7 @@ Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
 Cause domain_exit_obstacle(Evaluation *e) {
         switch (fact_exit(e)) {
         case PROCESSES_NONE:
-                return CAUSE_NONE;
+                return domain_write_obstacle(e);
         case PROCESSES_UNKNOWN:
                 return CAUSE_PROCESSES_UNKNOWN;
         default:

@@ -54,6 +54,7 @@ typedef enum Source {
         SOURCE_INTENT,
         /* the disks */
         SOURCE_STORAGE,
+        SOURCE_WRITES,
         _SOURCE_MAX,
 } Source;
 
@@ -178,6 +179,14 @@ typedef enum Processes {
         _PROCESSES_MAX,
 } Processes;
 
+/* What the instances that have exited on this host have left for disks that another machine can reach; see writes/write-rule.h. */
+typedef enum Writes {
+        WRITES_UNKNOWN = 0,
+        WRITES_PENDING, /* one may still arrive */
+        WRITES_ENDED,
+        _WRITES_MAX,
+} Writes;
+
 /* The QEMU of the instance that a kill is about. */
 typedef enum TargetState {
         TARGET_UNIDENTIFIED = 0, /* so only the process table can prove its exit */
@@ -274,6 +283,7 @@ typedef struct Facts {
         IntentFacts intent;
 
         bool has_local_storage; /* so no other host can reach a writable disk */
+        uint8_t writes; /* Writes, after waiting for them until the deadline */
 
         /* These need no source. */
         Events events;
@@ -323,6 +333,7 @@ DEFINE_FACT(MarkerFacts, markers, SOURCE_MARKERS)
 DEFINE_FACT(Presence, start, SOURCE_STARTS)
 DEFINE_FACT(IntentFacts, intent, SOURCE_INTENT)
 DEFINE_FACT(bool, has_local_storage, SOURCE_STORAGE)
+DEFINE_FACT(Writes, writes, SOURCE_WRITES)
 
 static inline bool is_local_qemu(const Evaluation *e) {
         return e->site->method == PROOF_BY_PIDFD;

@@ -30,7 +30,8 @@ static const char *const sources[_SOURCE_MAX] = { [SOURCE_NONE] = "none",
         [SOURCE_MARKERS] = "markers",
         [SOURCE_STARTS] = "starts",
         [SOURCE_INTENT] = "intent",
-        [SOURCE_STORAGE] = "storage" };
+        [SOURCE_STORAGE] = "storage",
+        [SOURCE_WRITES] = "writes" };
 static const char *const presences[_PRESENCE_MAX] = {
         [PRESENCE_UNKNOWN] = "unknown", [PRESENCE_NO] = "no", [PRESENCE_YES] = "yes"
 };
@@ -89,6 +90,9 @@ static const char *const processes[_PROCESSES_MAX] = { [PROCESSES_UNKNOWN] = "un
         [PROCESSES_NONE] = "none",
         [PROCESSES_RUNNING] = "running",
         [PROCESSES_EXITING] = "exiting" };
+static const char *const writes[_WRITES_MAX] = {
+        [WRITES_UNKNOWN] = "unknown", [WRITES_PENDING] = "pending", [WRITES_ENDED] = "ended"
+};
 static const char *const targets[_TARGET_STATE_MAX] = { [TARGET_UNIDENTIFIED] = "unidentified",
         [TARGET_ALIVE] = "alive",
         [TARGET_EXITED] = "exited",
@@ -223,6 +227,7 @@ static const RulesField fields[] = {
         { "intent-pid", PLACE(facts.intent.recent_pid) },
         { "last-instance", PLACE(facts.intent.last_instance), NAMES(last_instances) },
         { "local", PLACE(facts.has_local_storage), NAMES(booleans) },
+        { "writes", PLACE(facts.writes), NAMES(writes) },
         { "events-missing", PLACE(facts.events.are_missing), NAMES(booleans) },
         { "events-unsupported", PLACE(facts.events.are_unsupported), NAMES(booleans) },
         { "stopped", PLACE(facts.events.has_stopped), NAMES(booleans) },

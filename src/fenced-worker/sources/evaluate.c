@@ -11,6 +11,8 @@
 #include "sources/libvirt.h"
 #include "sources/records.h"
 #include "sources/storage.h"
+#include "sources/writes.h"
+#include "writes/disk-record.h"
 
 #include <stdio.h>
 
@@ -35,6 +37,7 @@ static void (*const sources[_SOURCE_MAX])(Observer *o) = {
         [SOURCE_STARTS] = observe_starts,
         [SOURCE_INTENT] = observe_intent,
         [SOURCE_STORAGE] = observe_storage,
+        [SOURCE_WRITES] = observe_writes,
 };
 
 Observer observer_new(Libvirt *libvirt, Job *job, Subject subject, const char *text) {
@@ -105,6 +108,8 @@ void observer_identify(const Observer *o) {
 }
 
 void observer_explain(const Observer *o, Cause cause) {
+        const QemuDomain qemu = observer_qemu(o);
+        char disks[CAUSE_DISKS_SIZE] = "";
         const CauseDetails details = { .uri = o->libvirt->uri,
                 .target = o->text,
                 .name = o->name,
@@ -112,11 +117,14 @@ void observer_explain(const Observer *o, Cause cause) {
                 .name_in_command = domain_in_command(o->name),
                 .error = o->error,
                 .storage = o->storage,
+                .disks = disks,
                 .activity = activity_describe((Activity) o->facts.status.activity),
                 .pid = (int) o->found_pid,
                 .may_be_absent = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT };
         char text[CAUSE_TEXT_SIZE];
 
+        if (cause != CAUSE_NONE)
+                disk_record_describe(&qemu, disks, sizeof(disks));
         cause_describe(cause, &details, text);
         if (cause_needs_libvirt(cause))
                 (void) libvirt_fail_needed(o->job, text);

@@ -3,9 +3,9 @@
 #include "sources/kernel.h"
 
 #include "basic/file-io.h"
-#include "libvirt/event-loop.h"
 #include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
+#include "qemu/halted.h"
 #include "qemu/procfs.h"
 
 #include <stdio.h>
@@ -78,9 +78,11 @@ void observe_target(Observer *o) {
 
         if (pid <= 0)
                 return;
-        o->facts.target = (TargetFacts){ target->pidfd < 0                        ? TARGET_GONE
-                                         : process_exits_within(target->pidfd, 0) ? TARGET_EXITED
-                                                                                  : TARGET_ALIVE,
+        bool has_ended = target->pidfd >= 0 &&
+                         (qemu_is_halted(PROC_DIR, pid) || process_exits_within(target->pidfd, 0));
+        o->facts.target = (TargetFacts){ target->pidfd < 0 ? TARGET_GONE
+                                         : has_ended       ? TARGET_EXITED
+                                                           : TARGET_ALIVE,
                 pid };
 }
 
@@ -91,7 +93,7 @@ void observe_exit(Observer *o) {
 
         o->found_pid = o->target.process.instance.pid;
         job_trace(o->job, "Waiting for QEMU (process %d) and all its threads to exit.", (int) o->found_pid);
-        if (o->target.pidfd >= 0 && loop_wait(o->target.pidfd, NULL, deadline_usec) != 1)
+        if (o->target.pidfd >= 0 && qemu_await_end(&qemu, o->target.pidfd, o->found_pid, deadline_usec) != 1)
                 o->facts.exit = PROCESSES_RUNNING;
         else
                 o->facts.exit = processes_of(

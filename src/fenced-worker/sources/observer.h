@@ -36,6 +36,7 @@ typedef struct Observer {
         virDomainPtr domain;
         int watch; /* the ID of the event callback, or -1 */
         bool got_event, got_saved_event;
+        bool has_awaited_writes;
         Reports reports;
         const ReportedDomain *reported; /* or NULL */
         OpenInstance emulator; /* of SOURCE_PID_FILE */

@@ -6,6 +6,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <sys/sysmacros.h>
 
 enum { MOUNTINFO_MAX = 4 << 20 };
 
@@ -145,6 +146,12 @@ bool mount_is_single_host(const Mount *m) {
                 if (streq(types[i], m->type))
                         return true;
         return false;
+}
+
+dev_t mount_device(const Mount *m) {
+        unsigned major = 0, minor = 0;
+
+        return sscanf(m->device, "%u:%u", &major, &minor) == 2 ? makedev(major, minor) : 0;
 }
 
 void mounts_done(Mounts *m) {

@@ -6,6 +6,8 @@
 
 #include "basic/base.h"
 
+#include <sys/types.h>
+
 typedef struct Mount {
         int id, parent;
         /* "8:1"; "0:42" when the file system is on no block device, or on several */
@@ -37,5 +39,7 @@ const Mount *mounts_find(const Mounts *m, const char *path);
 
 /* True for a file system that only one host can mount, and that needs no server or daemon. No other may be accessed. */
 bool mount_is_single_host(const Mount *m);
+
+dev_t mount_device(const Mount *m);
 
 void mounts_done(Mounts *m);

@@ -25,11 +25,17 @@ static const PoolType *find_type(const char *name) {
         return NULL;
 }
 
+xmlDocPtr pool_read(const char *name, PoolReader reader, const void *userdata) {
+        return reader("/run/libvirt/storage", name, userdata) ?: reader(POOL_DEFINITION_DIR, name, userdata);
+}
+
+xmlNodePtr pool_element(xmlDocPtr doc) {
+        return xml_first(xmlDocGetRootElement(doc), "/pool | /poolstate/pool", "");
+}
+
 bool pool_find_volume(const xmlNode *source, PoolReader reader, const void *userdata, PoolVolume *ret) {
-        const char *name = xml_get(source, "pool");
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = reader("/run/libvirt/storage", name, userdata)
-                                                       ?: reader(POOL_DEFINITION_DIR, name, userdata);
-        xmlNodePtr root = xmlDocGetRootElement(doc), pool = xml_first(root, "/pool | /poolstate/pool", "");
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = pool_read(xml_get(source, "pool"), reader, userdata);
+        xmlNodePtr root = xmlDocGetRootElement(doc), pool = pool_element(doc);
         const PoolType *type = pool ? find_type(xml_get(pool, "type")) : NULL;
         xmlNodePtr path = type ? xml_first(pool, "target/path", "") : NULL;
         _cleanup_(xmlFreep) xmlChar *directory = path ? xmlNodeGetContent(path) : NULL;

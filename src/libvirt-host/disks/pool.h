@@ -19,6 +19,10 @@ typedef struct PoolVolume {
 /* Parses DIRECTORY/NAME.xml, or returns NULL. */
 typedef xmlDocPtr (*PoolReader)(const char *directory, const char *name, const void *userdata);
 
+/* The state of an active pool, or else its definition; and the <pool> in either. Both may return NULL. */
+xmlDocPtr pool_read(const char *name, PoolReader reader, const void *userdata);
+xmlNodePtr pool_element(xmlDocPtr doc);
+
 /* source: the element of a disk that names a pool and a volume. False unless the pool has a directory in
  * which each volume has its name. */
 bool pool_find_volume(const xmlNode *source, PoolReader reader, const void *userdata, PoolVolume *ret);

@@ -147,17 +147,18 @@ static bool helpers_exit_before_return(const HungQemu *process, const Destroying
         return r > 0;
 }
 
-static void watch_destroy(const HungQemu *process, Destroying *destroying, void (*exited)(void)) {
+static void watch_destroy(
+        const HungQemu *process, Destroying *destroying, void (*exited)(const QemuDomain *qemu)) {
         watch_process(process, destroying);
         if (!exits_before_return(process, destroying->destroy))
                 return;
         kill_remaining(process, destroying);
         if (exited && destroying->knows_helpers && has_stayed_quiet(destroying) &&
                 helpers_exit_before_return(process, destroying))
-                exited();
+                exited(&destroying->qemu);
 }
 
-TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void)) {
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(const QemuDomain *qemu)) {
         Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), .domain = domain };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
 

@@ -3,11 +3,12 @@
 
 /* Ends the QEMU of a domain of this host, and then its helpers (helper-search.h): through libvirt, or with signals alone. Needs root. */
 
+#include "qemu/pid-file.h"
 #include "qemu/timed-call.h"
 
 /* Returns libvirt's finished call, or NULL if nothing was done because the QEMU could not be verified. `exited` may be NULL. It is called
  * before libvirt's clean-up if the domain was quiet until its exit, and its helpers have exited too. */
-TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void));
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(const QemuDomain *qemu));
 
 /* Records the helpers of the domain's current instance, for the workers. Gives up after half a second if storage hangs. Logs, and returns false,
  * if the record may be incomplete. */

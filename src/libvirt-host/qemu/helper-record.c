@@ -27,8 +27,12 @@ static const char *record_name(const QemuDomain *qemu, char ret[static WIRE_UUID
         return ret;
 }
 
-static int open_record(const QemuDomain *qemu, bool create) {
-        return state_subdir_open(qemu->helpers, record_name(qemu, (char[WIRE_UUID_SIZE + 1]){}), create);
+int helper_record_open(const QemuDomain *qemu, bool create) {
+        _cleanup_close_ int dir =
+                state_subdir_open(qemu->helpers, record_name(qemu, (char[WIRE_UUID_SIZE + 1]){}), create);
+
+        /* Its creator may have died before it could override its umask. */
+        return dir >= 0 && create && fchmod(dir, 0755) < 0 ? -errno : TAKE(dir, -1);
 }
 
 static const char *file_name(const Helper *helper, char ret[static FILE_NAME_SIZE]) {
@@ -38,13 +42,12 @@ static const char *file_name(const Helper *helper, char ret[static FILE_NAME_SIZ
 }
 
 static int add_file(const QemuDomain *qemu, const char *name) {
-        _cleanup_close_ int dir = open_record(qemu, true), fd = -1;
+        _cleanup_close_ int dir = helper_record_open(qemu, true), fd = -1;
 
         if (dir < 0)
                 return dir;
         fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
-        /* Its creator may have died before it could override its umask. */
-        return fd < 0 || fchmod(dir, 0755) < 0 ? -errno : 0;
+        return fd < 0 ? -errno : 0;
 }
 
 int helper_record_add(const QemuDomain *qemu, const Helper *helper) {
@@ -78,7 +81,7 @@ typedef int (*HelperVisitor)(const QemuDomain *qemu, const Helper *helper, int p
 
 /* Stops at the first result other than 0, and returns it. */
 static int each_helper(const QemuDomain *qemu, HelperVisitor visit, void *userdata) {
-        _cleanup_close_ int fd = open_record(qemu, false);
+        _cleanup_close_ int fd = helper_record_open(qemu, false);
 
         if (fd < 0)
                 return fd == -ENOENT ? 0 : fd;
@@ -109,7 +112,7 @@ static int forget_if_exited(const QemuDomain *qemu, const Helper *helper, int pi
 }
 
 void helper_record_prune(const QemuDomain *qemu) {
-        _cleanup_close_ int dir = open_record(qemu, false);
+        _cleanup_close_ int dir = helper_record_open(qemu, false);
 
         if (dir < 0)
                 return;

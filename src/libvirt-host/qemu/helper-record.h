@@ -12,6 +12,9 @@ typedef struct Helper {
         pid_t qemu_pid; /* identifies the instance of the domain */
 } Helper;
 
+/* The domain's directory, which also has its disks (writes/disk-record.h). Returns a descriptor or a negative errno. */
+int helper_record_open(const QemuDomain *qemu, bool create);
+
 /* 0 or a negative errno. */
 int helper_record_add(const QemuDomain *qemu, const Helper *helper);
 

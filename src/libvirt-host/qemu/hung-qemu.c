@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/pidfd.h"
+#include "qemu/halted.h"
 #include "qemu/procfs.h"
 
 #include <limits.h>
@@ -29,7 +30,14 @@ static int sigterm_is_pending(const QemuDomain *qemu, pid_t pid) {
 }
 
 bool hung_qemu_exits_within(const HungQemu *hung, uint64_t usec) {
-        return process_exits_within(hung->pidfd, usec);
+        uint64_t deadline_usec = usec == UINT64_MAX ? usec : now_monotonic() + usec;
+
+        do
+                if (process_exits_within(hung->pidfd, min_usec(usec, POLL_USEC)) ||
+                        qemu_is_halted(hung->domain->proc, hung->pid))
+                        return true;
+        while (now_monotonic() < deadline_usec);
+        return false;
 }
 
 static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {

@@ -50,7 +50,7 @@ void hung_qemu_close(HungQemu *hung);
  * if it has exited. */
 void hung_qemu_watch(const HungQemu *hung, const HungRules *rules);
 
-/* True once the process and all its threads are gone. UINT64_MAX waits for ever. */
+/* True once the process and all its threads are gone, or it has halted (halted.h). UINT64_MAX waits for ever. */
 bool hung_qemu_exits_within(const HungQemu *hung, uint64_t usec);
 
 /* Call after the exit, or after a successful destroy. */

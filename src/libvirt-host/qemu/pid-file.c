@@ -3,6 +3,7 @@
 #include "qemu/pid-file.h"
 #include "basic/file-io.h"
 #include "basic/pidfd.h"
+#include "qemu/halted.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -109,7 +110,7 @@ int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid) {
         after = qemu_pid_file_open(qemu, &again);
         if (after < 0)
                 return after;
-        if (again != pid)
+        if (again != pid || qemu_is_halted(qemu->proc, pid))
                 return -ESRCH;
         int r = confirm_process(qemu, after, pid);
         if (r < 0)
@@ -131,5 +132,6 @@ bool qemu_pid_file_is_left_over(const QemuDomain *qemu) {
         if (file < 0)
                 return false;
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
-        return pidfd < 0 ? errno == ESRCH : process_exits_within(pidfd, 0);
+        return pidfd < 0 ? errno == ESRCH
+                         : qemu_is_halted(qemu->proc, pid) || process_exits_within(pidfd, 0);
 }

@@ -33,13 +33,13 @@ int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
 
 /* Opens a pidfd for the process in the domain's PID file. QEMU can write to that file, so the process must also hold
  * the lock on it or have "-uuid UUID" on its command line. The file is read again once the pidfd is open. Returns
- * -ENOENT if there is no PID file, -ESRCH if the process is gone, -EBADMSG if the file names another process or none,
+ * -ENOENT if there is no PID file, -ESRCH if the process is gone or halted (halted.h), -EBADMSG if the file names another process or none,
  * or another negative errno if the check failed. */
 int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid);
 /* True if that succeeds. False does not prove that there is none. */
 bool qemu_has_process(const QemuDomain *qemu);
 
-/* True if the PID file names a process that has exited. libvirt removes the file when it cleans up. */
+/* True if the PID file names a process that has exited or halted. libvirt removes the file when it cleans up. */
 bool qemu_pid_file_is_left_over(const QemuDomain *qemu);
 
 /* True if the process holds the lock on the open PID file. This comes from the kernel, so QEMU cannot fake it. */

@@ -7,11 +7,14 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 
 /* PF_* in include/linux/sched.h; proc(5) shows them as "flags" */
 #define PROCESS_KTHREAD    0x00200000U
 #define PROCESS_FORKNOEXEC 0x00000040U
+#define PROCESS_EXITING    0x00000004U
+#define PROCESS_SIGNALED   0x00000400U
 
 int process_next(DIR *dir, pid_t *ret) {
         for (;;) {
@@ -149,8 +152,9 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         *close_paren = '\0';
         COPY_STRING(s.comm, open_paren + 1);
         if (sscanf(close_paren + 1,
-                    " %c %d %*d %d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
-                    &s.state, &s.parent, &s.session, &s.flags, &s.n_threads, &ticks) != 6)
+                    " %c %d %*d %d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64
+                    " %*s %*s %*s %*s %*s %*s %*s %*s %lu",
+                    &s.state, &s.parent, &s.session, &s.flags, &s.n_threads, &ticks, &s.pending) < 6)
                 return -EBADMSG;
         s.started_usec = ticks * (USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK));
         *ret = s;
@@ -166,6 +170,33 @@ bool process_exits_within(int pidfd, uint64_t usec) {
 bool process_is_kthread_or_zombie(const ProcessStat *s) {
         /* a zombie with other threads is alive: only its main thread has exited */
         return (s->flags & PROCESS_KTHREAD) || ((s->state == 'Z' || s->state == 'X') && s->n_threads <= 1);
+}
+
+/* A thread that is on a CPU may not have noticed its SIGKILL yet. */
+static bool thread_is_doomed(const ProcessStat *s) {
+        return s->flags & (PROCESS_EXITING | PROCESS_SIGNALED) ||
+               (s->pending & 1UL << (SIGKILL - 1) && s->state != 'R');
+}
+
+bool process_is_doomed(int dir, pid_t pid, const ProcessStat *s) {
+        char path[32];
+        pid_t thread = 0;
+        int r;
+
+        (void) snprintf(path, sizeof(path), "%d/task", (int) pid);
+        _cleanup_close_ int fd = thread_is_doomed(s) ? open_readonly(dir, path, O_DIRECTORY) : -1;
+        _cleanup_(closedirp) DIR *threads = fd >= 0 ? fdopendir(fd) : NULL;
+        if (!threads)
+                return false;
+        fd = -1;
+        while ((r = process_next(threads, &thread)) > 0) {
+                ProcessStat stat = {};
+                int k = process_stat(dirfd(threads), thread, &stat);
+
+                if (k != -ENOENT && k != -ESRCH && !thread_is_doomed(&stat))
+                        return false;
+        }
+        return r == 0;
 }
 
 bool process_has_executed(const ProcessStat *s) {

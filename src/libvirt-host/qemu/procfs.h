@@ -36,6 +36,7 @@ typedef struct ProcessStat {
         pid_t parent, session;
         unsigned flags;
         long n_threads;
+        unsigned long pending; /* the first 31 signals, if they were sent to this thread */
         uint64_t started_usec; /* CLOCK_BOOTTIME, to 10 ms */
 } ProcessStat;
 
@@ -47,6 +48,9 @@ bool process_exits_within(int pidfd, uint64_t usec);
 
 /* A zombie counts only once all its threads have exited. */
 bool process_is_kthread_or_zombie(const ProcessStat *s);
+
+/* True if no thread of the process can return from the kernel again. Call it with the process's own stat. */
+bool process_is_doomed(int dir, pid_t pid, const ProcessStat *s);
 
 /* False for a process that has only been forked, such as a subshell. */
 bool process_has_executed(const ProcessStat *s);

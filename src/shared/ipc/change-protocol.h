@@ -54,6 +54,9 @@ typedef enum ChangeKind {
         /* Resolves the paths of the disks of the domain whose name is in `uri`, and of the directories that this host exports. The reply has
          * a file with the Locations. VIR_ERR_OPERATION_TIMEOUT: storage hangs */
         CHANGE_LOCATE_DISKS,
+        /* Waits until no write of an exited instance can reach a disk. Has the domain's UUID, and in `uri` its name or "". With READ_DEFINITIONS,
+         * the disks of a stopped domain's definition count too. VIR_ERR_OPERATION_TIMEOUT: one still can; see writes/disk-record.h */
+        CHANGE_AWAIT_WRITES,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
@@ -66,13 +69,14 @@ typedef enum ReadDepth {
 
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
-        char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
+        char uuid
+                [DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri`, except for AWAIT_WRITES */
         char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG, LOCATE_DISKS; else "" */
         Trace trace; /* with `uuid` */
         /* KILL, KILL_FOR_REBOOT: if the domain is quiet until its QEMU exits, send an extra reply then, with CHANGE_EXITED */
         uint8_t reports_exit;
-        uint8_t depth; /* READ_FILES: a ReadDepth */
-        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: how long to wait for libvirt. LOCATE_DISKS: for the storage */
+        uint8_t depth; /* READ_FILES, AWAIT_WRITES: a ReadDepth */
+        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: how long to wait for libvirt. LOCATE_DISKS, AWAIT_WRITES: for the storage */
         uint32_t budget_msec;
 } ChangeRequest;
 

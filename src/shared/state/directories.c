@@ -131,6 +131,9 @@ static const StateDirRules table[_STATE_DIR_MAX] = {
         [DIR_HELPERS] = { "/run/fence-virt-helpers", DIR_NONE, MADE_BY_UNIT,
                 "root", "root", 0711, 0644, UNTIL_BOOT, NAMES_UUID, 0,
                 .writers = BY_HOOK | BY_CHANGE, .readers = BY_WORKER | BY_HOOK | BY_CHANGE },
+        [DIR_MAY_HALT] = { "/run/fence-virt-helpers/may-halt", DIR_HELPERS, MADE_BY_WRITER,
+                "root", "root", 0755, 0644, UNTIL_BOOT, NAMES_PLAIN, 0,
+                .writers = BY_HOOK | BY_CHANGE, .readers = BY_WORKER | BY_HOOK | BY_GATE | BY_CHANGE },
 
         [DIR_PREPARED] = { PREPARED_DIR, DIR_NONE, MADE_ONLY_BY_TMPFILES,
                 "root", EXEC_USER, 0750, 0640, UNTIL_BOOT, NAMES_PLAIN, KIB,

@@ -87,7 +87,8 @@ typedef enum StateDir {
         DIR_CHANGE_RUN, /* the live definitions of transient domains (qemu/change.h), and libvirt's raised client limits */
         DIR_ABORTED, /* qemu/migration-state.h */
         DIR_PERSISTENT, /* the live definitions of persistent domains */
-        DIR_HELPERS, /* qemu/helper-record.h */
+        DIR_HELPERS, /* qemu/helper-record.h and writes/disk-record.h */
+        DIR_MAY_HALT, /* qemu/halted.h */
 
         DIR_PREPARED, /* the results of fenced-exec --prepare, such as the executor's copy of corosync's key */
         DIR_ROOT_ACCEPTED, /* the last valid copies of channels.conf and of the files with passwords, and POWER_PAUSE_NAME */

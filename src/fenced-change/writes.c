@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "writes.h"
+
+#include "barriers.h"
+#include "basic/child.h"
+#include "basic/hash.h"
+#include "basic/log.h"
+#include "basic/wait.h"
+#include "orphans.h"
+#include "qemu/change.h"
+#include "qemu/helper-record.h"
+#include "state/files.h"
+
+#include <assert.h>
+#include <libxml/parser.h>
+#include <stdio.h>
+#include <sys/wait.h>
+
+/* The child that observes a disk locks the byte at its hash. So storage that hangs keeps only one, however often we are asked. */
+#define OBSERVERS_NAME "observers"
+#define SEARCH_USEC    (500 * USEC_PER_MSEC)
+#define PAUSE_MIN_USEC 250
+#define PAUSE_MAX_USEC (100 * USEC_PER_MSEC)
+
+typedef int (*Observation)(const RecordedDisk *disk);
+
+static const Observation observations[_WRITE_END_MAX] = {
+        [WRITE_END_WRITEBACK] = barrier_writeback,
+        [WRITE_END_DEVICE_IDLE] = barrier_device_idle,
+        [WRITE_END_FILE_IDLE] = barrier_file_idle,
+        [WRITE_END_FILE_SYNCED] = barrier_file_synced,
+        [WRITE_END_CONNECTIONS] = orphans_end,
+};
+
+/* Healthy storage takes a round trip, and dead storage minutes. */
+static uint64_t pause_after(uint64_t began_usec) {
+        return min_usec(PAUSE_MIN_USEC + (now_monotonic() - began_usec) / 8, PAUSE_MAX_USEC);
+}
+
+static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, Observation observe) {
+        uint64_t began_usec = now_monotonic();
+
+        for (int r, logged = 0; (r = observe(disk)) <= 0; sleep_usec(pause_after(began_usec)))
+                if (r < 0 && r != TAKE(logged, r))
+                        log_warning_errno(r,
+                                "Cannot tell whether the writes of domain %s to its disk %s (%s) have ended, trying again: %m",
+                                qemu->uuid, disk->target, disk->place);
+        disk_record_remove(qemu, disk->key);
+}
+
+/* Does nothing if another child has the disk. */
+static int start_observer(const QemuDomain *qemu, const RecordedDisk *disk, Observation observe) {
+        _cleanup_close_ int fd = state_open(DIR_CHANGE_RUN, OBSERVERS_NAME, O_RDWR | O_CREAT);
+        uint32_t hash = hash32_add(disk->key.source + disk->key.part, qemu->uuid);
+        struct flock range = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = hash / 2, .l_len = 1 };
+
+        if (fd < 0 || fcntl(fd, F_OFD_SETLK, &range) < 0)
+                return fd < 0 ? fd : errno == EAGAIN ? 0 : -errno;
+        pid_t pid = child_fork(fd);
+        if (pid == 0) {
+                observe_until_end(qemu, disk, observe);
+                _exit(EXIT_SUCCESS);
+        }
+        return pid < 0 ? pid : 0;
+}
+
+typedef struct Pass {
+        bool is_pending;
+        int error;
+} Pass;
+
+/* The disks of a running instance stay in the record. Whether that may run is not our question. */
+static int visit_disk(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
+        InstanceState state = instance_state(qemu, disk->key.qemu_pid);
+        Pass *pass = userdata;
+
+        if (state == INSTANCE_RUNNING)
+                return 0;
+        bool has_ended = state != INSTANCE_EXITING && helper_record_wait(qemu, disk->key.qemu_pid, 0) > 0;
+        WriteEnd end = write_end_of(disk->traits, state == INSTANCE_GONE);
+
+        assert(end != WRITE_END_NEEDLESS);
+        if (has_ended && state == INSTANCE_GONE && end == WRITE_END_EXIT) {
+                disk_record_remove(qemu, disk->key);
+                return 0;
+        }
+        pass->is_pending = true;
+        int r = has_ended && end != WRITE_END_EXIT ? start_observer(qemu, disk, observations[end]) : 0;
+        pass->error = pass->error ?: r;
+        return 0;
+}
+
+/* `uri` is UUID/NAME. */
+static int call_search_disks(LibvirtCall *call) {
+        char *name = strchr(call->uri, '/');
+
+        *name++ = '\0';
+        const QemuDomain qemu = qemu_domain(name, call->uri);
+        return -disk_search("", &qemu, (DiskSearchScope) call->flags);
+}
+
+/* In a thread, because a local file system can hang too. */
+static int search_disks(const QemuDomain *qemu, DiskSearchScope scope, uint64_t deadline_usec) {
+        char both[DOMAIN_UUID_SIZE + DOMAIN_NAME_SIZE];
+        uint64_t least_usec = now_monotonic() + SEARCH_USEC;
+
+        (void) snprintf(both, sizeof(both), "%.36s/%s", qemu->uuid, qemu->name);
+        xmlInitParser(); /* before a second thread uses it */
+        _cleanup_(timed_call_freep) TimedCall *call =
+                timed_call_start(call_search_disks, &(LibvirtCall){ .uri = both, .flags = scope });
+        const LibvirtCall *answer =
+                timed_call_wait(call, deadline_usec > least_usec ? deadline_usec : least_usec);
+        return answer ? -answer->value : -ETIME;
+}
+
+ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t deadline_usec) {
+        uint64_t began_usec = now_monotonic();
+        int r = search_disks(qemu, scope, deadline_usec);
+        Pass pass;
+
+        if (r < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR, "its disks cannot be recorded in %s: %s",
+                        state_dir_path(qemu->helpers), strerror(-r));
+        do {
+                while (waitpid(-1, NULL, WNOHANG) > 0)
+                        ;
+                pass = (Pass){};
+                r = disk_record_each(qemu, visit_disk, &pass);
+                if (r >= 0 && !pass.is_pending) {
+                        helper_record_prune(qemu);
+                        return (ChangeReply){};
+                }
+        } while (wait_interval(pause_after(began_usec), deadline_usec));
+        if (r < 0 || pass.error < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR, "its disks cannot be observed: %s",
+                        strerror(-(r < 0 ? r : pass.error)));
+        return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "a write may still be on its way");
+}

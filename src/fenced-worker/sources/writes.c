@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "sources/writes.h"
+
+#include "basic/wait.h"
+#include "qemu/hook-state.h"
+#include "rules/kill.h"
+#include "writes/disk-record.h"
+
+/* The status of a host shows that a fence would wait, and does not wait with it. */
+#define SURVEY_USEC (500 * USEC_PER_MSEC)
+/* After a longer wait, the domain may have been started. */
+#define FRESH_USEC (50 * USEC_PER_MSEC)
+
+static bool is_hook_active(void) {
+        return hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
+}
+
+static ChangeReply ask_for_writes(Observer *o, ReadDepth depth, uint64_t usec) {
+        ChangeRequest request = { .kind = CHANGE_AWAIT_WRITES,
+                .depth = depth,
+                .budget_msec = (uint32_t) min_usec(usec / USEC_PER_MSEC, UINT32_MAX),
+                .trace = trace_pass_on(o->libvirt->trace) };
+
+        COPY_STRING(request.uuid, o->uuid);
+        COPY_STRING(request.uri, o->name);
+        return libvirt_ask_helper(o->libvirt, &request, NULL);
+}
+
+void observer_record_disks(Observer *o) {
+        if (o->site.method == PROOF_BY_PIDFD && !is_hook_active())
+                (void) ask_for_writes(o, READ_STATUS, 0);
+}
+
+/* The hook records the disks before libvirt removes the PID file, so read that before the record. */
+static bool is_record_complete(const QemuDomain *qemu, bool has_hook) {
+        pid_t pid = 0;
+        _cleanup_close_ int pid_file = qemu->name[0] ? qemu_pid_file_open(qemu, &pid) : -ENOENT;
+
+        return pid_file == -ENOENT ? has_hook : pid_file >= 0 && disk_record_is_final(qemu, pid);
+}
+
+static uint64_t time_to_wait(const Job *job) {
+        uint64_t usec = usec_until(job->input.deadline_usec - KILL_REPLY_MARGIN_USEC);
+
+        return job->input.flags & WORKER_JOB_CHECK_CHANGE ? min_usec(usec, SURVEY_USEC) : usec;
+}
+
+void observe_writes(Observer *o) {
+        const QemuDomain qemu = observer_qemu(o);
+        uint64_t began_usec = now_monotonic();
+        bool has_hook = is_hook_active();
+        char disks[CAUSE_DISKS_SIZE];
+
+        if (is_record_complete(&qemu, has_hook) && disk_record_is_empty(&qemu)) {
+                o->facts.writes = WRITES_ENDED;
+                return;
+        }
+        disk_record_describe(&qemu, disks, sizeof(disks));
+        job_trace(o->job, "Waiting for the last writes of the domain to end%s%s.", disks[0] ? ": " : "",
+                disks);
+        const ChangeReply reply =
+                ask_for_writes(o, has_hook ? READ_STATUS : READ_DEFINITIONS, time_to_wait(o->job));
+        if (reply.error != 0) {
+                COPY_STRING(o->error, reply.message);
+                o->facts.writes = reply.error == VIR_ERR_OPERATION_TIMEOUT ? WRITES_PENDING : WRITES_UNKNOWN;
+                return;
+        }
+        o->facts.writes = WRITES_ENDED;
+        if (now_monotonic() > began_usec + FRESH_USEC && !TAKE(o->has_awaited_writes, true))
+                facts_forget(&o->facts);
+}

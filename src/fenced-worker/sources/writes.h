@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Whether a write of an instance that has exited can still reach a disk. */
+
+#include "sources/observer.h"
+
+void observe_writes(Observer *o);
+
+/* Before a kill. libvirt forgets the disks of the instance when it cleans up, and without the hook nobody else records them. */
+void observer_record_disks(Observer *o);

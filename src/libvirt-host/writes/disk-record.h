@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Records the disks that an instance of a domain may still write to. Such a write can outlive QEMU and all of libvirt's files. A disk stays
+ * in the record until fenced-change has seen its writes end. Root writes the record, and every user can read it. */
+
+#include "qemu/pid-file.h"
+#include "writes/write-rule.h"
+
+#include <limits.h>
+
+/* For the server of a disk that QEMU finds by asking another. */
+#define ANY_SERVER "*"
+
+typedef struct DiskKey {
+        pid_t qemu_pid; /* identifies the instance; 0 if the disk comes from the stored definition */
+        uint32_t source; /* a hash of how the definition names the disk */
+        unsigned part; /* a disk may have several servers */
+} DiskKey;
+
+typedef struct RecordedDisk {
+        DiskKey key;
+        DiskTraits traits; /* of which the medium, is_direct and is_awaited are kept */
+        uid_t uid; /* of QEMU, or 0 */
+        gid_t gid;
+        dev_t device; /* the disk itself, or its file system */
+        uint16_t first_port, last_port; /* of the server */
+        char target[32]; /* such as "vdb" */
+        char place[PATH_MAX]; /* a path, or the server */
+} RecordedDisk;
+
+/* Keeps an earlier entry with that key. 0 or a negative errno. */
+int disk_record_add(const QemuDomain *qemu, const RecordedDisk *disk);
+void disk_record_remove(const QemuDomain *qemu, DiskKey key);
+
+/* Stops at the first result other than 0, and returns it. -EBADMSG for an entry that cannot be understood. */
+typedef int (*DiskVisitor)(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata);
+int disk_record_each(const QemuDomain *qemu, DiskVisitor visit, void *userdata);
+
+/* False also if the record cannot be read. */
+bool disk_record_is_empty(const QemuDomain *qemu);
+
+/* Such as "vda (/mnt/filer/web1.img), vdb (/dev/mapper/data)", or "". */
+void disk_record_describe(const QemuDomain *qemu, char *ret, size_t size);
+
+/* The disks of an instance are final once they have been recorded after its exit. That matters until libvirt has cleaned up. */
+int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid);
+bool disk_record_is_final(const QemuDomain *qemu, pid_t qemu_pid);
+void disk_record_forget_final(const QemuDomain *qemu);

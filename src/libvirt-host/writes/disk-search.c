@@ -1,0 +1,412 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "writes/disk-search.h"
+
+#include "basic/file-io.h"
+#include "basic/hash.h"
+#include "basic/pidfd.h"
+#include "disks/pool.h"
+#include "qemu/domain-files.h"
+#include "qemu/halted.h"
+#include "qemu/procfs.h"
+#include "storage/boot-device.h"
+#include "storage/search.h"
+#include "writes/disk-record.h"
+
+#include <glob.h>
+#include <stdio.h>
+
+/* Every image that QEMU has open for writing. The writes to a transient disk are discarded. */
+#define WRITTEN_SOURCES                                                                                  \
+        "(devices/disk[not(readonly or transient)] | devices/hostdev[@type = 'scsi' and not(readonly)])" \
+        "//source[not(ancestor::backingStore or ancestor::reservations or ancestor::privateData)]"
+
+/* These can write until QEMU has closed them. */
+#define PASSED_DEVICES                                                                                              \
+        "devices/hostdev[@type != 'scsi'] | devices/interface[(. | actual)/@type = 'hostdev' or @type = 'vdpa'] | " \
+        "devices/disk[@type = 'nvme' or @type = 'dir' or starts-with(@type, 'vhost')] | devices/filesystem[not(readonly)]"
+
+enum { PASSED_SOURCE = 0 }; /* one entry stands for all of them */
+
+typedef struct DiskSearch {
+        const QemuDomain *qemu;
+        StorageSearch storage;
+        bool has_async_teardown, may_halt;
+        const xmlNode *boot_device;
+        RecordedDisk disk; /* the one that is being examined */
+        bool is_shareable, is_own_boot_image;
+        int error; /* the first */
+} DiskSearch;
+
+static void add_disk(DiskSearch *search, DiskMedium medium, bool is_local, const char *place) {
+        DiskTraits *traits = &search->disk.traits;
+
+        traits->medium = medium;
+        /* The next instance can start beside one that has halted, and only on a file do their locks meet. */
+        traits->is_private =
+                is_local && !search->is_shareable && !(search->may_halt && medium == MEDIUM_DEVICE);
+        COPY_STRING(search->disk.place, place);
+        int r = write_end_of(*traits, false) == WRITE_END_NEEDLESS
+                        ? 0
+                        : disk_record_add(search->qemu, &search->disk);
+        search->error = search->error ?: r;
+        search->disk.key.part++;
+}
+
+/* Files and devices */
+
+static DiskMedium medium_of(const Mount *mount) {
+        if (mount_is_single_host(mount) || streq(mount->type, "gfs2") || streq(mount->type, "ocfs2"))
+                return MEDIUM_DEVICE_FS;
+        return starts_with(mount->type, "fuse") ? MEDIUM_FUSE : MEDIUM_NETWORK_FS;
+}
+
+static bool has_option(const Mount *mount, const char *option) {
+        size_t n = strlen(option);
+
+        for (const char *p = mount->options; (p = strstr(p, option)); p += n)
+                if ((p == mount->options || p[-1] == ',') && (p[n] == ',' || p[n] == '\0'))
+                        return true;
+        return false;
+}
+
+/* With recover_lost_locks, the client takes its lock again, and goes on writing. */
+static bool has_leased_locks(const StorageSearch *storage, const Mount *mount) {
+        _cleanup_free_ char *recovers = NULL;
+
+        return streq(mount->type, "nfs4") && has_option(mount, "hard") &&
+               has_option(mount, "local_lock=none") &&
+               search_read(storage, &recovers, "sys/module/nfs/parameters/recover_lost_locks") >= 0 &&
+               streq(recovers, "N");
+}
+
+static const Mount *resolve(const StorageSearch *storage, const char *path, ResolvedPath *ret) {
+        return path_resolve(storage->root, &storage->mounts, path, WALK_ALL_LOCAL, ret) < 0
+                       ? NULL
+                       : mounts_find(&storage->mounts, ret->path);
+}
+
+/* A path that does not exist is left out. If it did when the guest started, it was recorded then. */
+static void add_path(DiskSearch *search, const char *path) {
+        StorageSearch *storage = &search->storage;
+        ResolvedPath file;
+        struct stat st;
+
+        const Mount *mount = resolve(storage, path, &file);
+        if (!mount)
+                return;
+        if (file.type != S_IFBLK && !path_names_device(mount, file.path)) {
+                search->disk.device = mount_device(mount);
+                search->disk.traits.is_leased =
+                        search->is_own_boot_image && has_leased_locks(storage, mount);
+                add_disk(search, medium_of(mount), mount_is_single_host(mount), file.path);
+        } else if (stat(file.path, &st) >= 0 && S_ISBLK(st.st_mode)) {
+                search->disk.device = st.st_rdev;
+                add_disk(search, MEDIUM_DEVICE, search_path(storage, file.path), file.path);
+        }
+}
+
+/* adapter: a number, or "*" for the disks with this address on all adapters. */
+static void add_scsi_disks(DiskSearch *search, const char *adapter, const char *address) {
+        char pattern[PATH_MAX];
+        glob_t found = {};
+
+        (void) snprintf(pattern, sizeof(pattern), "%s/sys/class/scsi_device/%s:%s/device/block/*",
+                search->storage.root, adapter, address);
+        (void) glob(pattern, 0, NULL, &found);
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+                char path[PATH_MAX];
+
+                (void) snprintf(path, sizeof(path), "/dev%s", strrchr(found.gl_pathv[i], '/'));
+                add_path(search, path);
+        }
+        globfree(&found);
+}
+
+/* Servers */
+
+static const struct {
+        const char *protocol;
+        uint16_t port; /* the default of the servers that the definition names; 0 if they get no writes */
+        uint16_t first_other, last_other; /* the ports of the servers to which those refer QEMU */
+} protocols[] = {
+        { "gluster", 0, 49152, 60999 },
+        { "iscsi", 3260, 3260, 3260 },
+        { "nbd", 10809 },
+        { "nfs", 2049 },
+        { "rbd", 0, 6800, 7568 },
+        { "ssh", 22 },
+};
+
+static void add_server(DiskSearch *search, const char *name, uint16_t first_port, uint16_t last_port) {
+        search->disk.first_port = first_port;
+        search->disk.last_port = last_port;
+        add_disk(search, MEDIUM_CONNECTION, false, name);
+}
+
+/* source: of a disk or of a pool. */
+static void add_servers(DiskSearch *search, const xmlNode *source, const char *protocol) {
+        size_t i = 0;
+
+        while (i < ELEMENTSOF(protocols) && !streq(protocols[i].protocol, protocol))
+                i++;
+        bool is_known = i < ELEMENTSOF(protocols), is_named = !is_known || protocols[i].port > 0;
+        for (const xmlNode *n = source->children; n && is_named; n = n->next) {
+                if (!xml_is_element(n, "host") || !xml_get(n, "name")[0])
+                        continue;
+                uint16_t port = (uint16_t) strtoul(xml_get(n, "port"), NULL, 10)
+                                        ?: is_known ? protocols[i].port
+                                                    : 0;
+                add_server(search, xml_get(n, "name"), port, port ?: UINT16_MAX);
+        }
+        if (is_known && protocols[i].first_other > 0)
+                add_server(search, ANY_SERVER, protocols[i].first_other, protocols[i].last_other);
+}
+
+/* Definitions */
+
+static int read_document(const char *directory, const char *name, char **ret_text, xmlDocPtr *ret) {
+        _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
+        _cleanup_free_ char *text = NULL;
+        size_t size = 0;
+        int r = fd < 0 ? fd : domain_file_read(fd, &text, &size);
+
+        if (r < 0)
+                return r;
+        xmlDocPtr doc = xml_parse(text, size);
+        if (!doc)
+                return -EBADMSG;
+        *ret_text = TAKE(text, NULL);
+        *ret = doc;
+        return 0;
+}
+
+static xmlDocPtr read_pool(const char *directory, const char *name, const void *root) {
+        _cleanup_free_ char *text = NULL;
+        xmlDocPtr doc = NULL;
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s%s", (const char *) root, directory);
+        (void) read_document(path, name, &text, &doc);
+        return doc;
+}
+
+static void add_volume(DiskSearch *search, const xmlNode *source) {
+        const char *volume = xml_get(source, "volume"), *root = search->storage.root;
+        char path[PATH_MAX];
+        PoolVolume found;
+
+        if (pool_find_volume(source, read_pool, root, &found)) {
+                add_path(search, found.path);
+                return;
+        }
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = pool_read(xml_get(source, "pool"), read_pool, root);
+        const xmlNode *pool = pool_element(doc), *servers = xml_child(pool, "source");
+        bool is_direct = xml_is(source, "mode", "direct") || xml_is(pool, "type", "iscsi-direct");
+
+        if (servers && (is_direct || xml_is(pool, "type", "rbd") || xml_is(pool, "type", "gluster")))
+                add_servers(search, servers, is_direct ? "iscsi" : xml_get(pool, "type"));
+        else if (starts_with(volume, "unit:")) /* iscsi and scsi */
+                add_scsi_disks(search, "*", volume + strlen("unit:"));
+        else if (snprintf(path, sizeof(path), "/dev/%s", volume) < (int) sizeof(path)) /* disk and mpath */
+                add_path(search, path);
+}
+
+/* QEMU uses the SCSI generic device, whose commands go on after a signal. */
+static void add_host_device(DiskSearch *search, const xmlNode *source) {
+        const char *adapter = xml_get(xml_child(source, "adapter"), "name");
+        const xmlNode *address = xml_child(source, "address");
+        char text[96];
+
+        (void) snprintf(text, sizeof(text), "%s:%s:%s", xml_get(address, "bus"), xml_get(address, "target"),
+                xml_get(address, "unit"));
+        search->disk.traits.is_awaited = false;
+        add_scsi_disks(search, adapter + strcspn(adapter, "0123456789"), text);
+}
+
+static const xmlNode *device_of(const xmlNode *source) {
+        while (!xml_is_element(source->parent, "devices"))
+                source = source->parent;
+        return source;
+}
+
+static uint32_t hash_source(const xmlNode *source) {
+        static const char *const attributes[] = { "file", "dev", "pool", "volume", "protocol", "name" };
+        uint32_t hash = hash32_add(HASH32_INIT, xml_get(xml_child(device_of(source), "alias"), "name"));
+
+        hash = hash32_add(hash, xml_get(xml_child(device_of(source), "target"), "dev"));
+        for (size_t i = 0; i < ELEMENTSOF(attributes); i++)
+                hash = hash32_add(hash, xml_get(source, attributes[i]));
+        return hash32_add(hash, xml_get(xml_child(source, "host"), "name"));
+}
+
+static void add_source(DiskSearch *search, const xmlNode *source) {
+        const xmlNode *device = device_of(source), *driver = xml_child(device, "driver");
+        const char *target = xml_get(xml_child(device, "target"), "dev"),
+                   *path = xml_get(source, "file")[0] ? xml_get(source, "file") : xml_get(source, "dev");
+
+        search->disk.key.source = hash_source(source);
+        search->disk.key.part = 0;
+        COPY_STRING(search->disk.target, target[0] ? target : "hostdev");
+        search->is_shareable = xml_child(device, "shareable");
+        search->is_own_boot_image = source->parent == search->boot_device && !search->is_shareable;
+        /* The kernel waits for Linux AIO when the address space goes, which the teardown process keeps. It never waits for io_uring. */
+        search->disk.traits = (DiskTraits){
+                .is_direct = xml_is(driver, "cache", "none") || xml_is(driver, "cache", "directsync"),
+                .is_asynchronous = xml_is(driver, "io", "native") || xml_is(driver, "io", "io_uring"),
+                .is_awaited = !xml_is(driver, "io", "io_uring") &&
+                              !(xml_is(driver, "io", "native") && search->has_async_teardown),
+        };
+        if (xml_get(source, "protocol")[0])
+                add_servers(search, source, xml_get(source, "protocol"));
+        else if (xml_get(source, "volume")[0])
+                add_volume(search, source);
+        else if (xml_child(source, "adapter"))
+                add_host_device(search, source);
+        else if (path[0] == '/')
+                add_path(search, path);
+}
+
+static void add_passed_device(DiskSearch *search, const xmlNode *device) {
+        search->disk.key = (DiskKey){ search->disk.key.qemu_pid, PASSED_SOURCE };
+        search->disk.traits = (DiskTraits){};
+        COPY_STRING(search->disk.target, (const char *) device->name);
+        add_disk(search, MEDIUM_OTHER, false, "passed through");
+}
+
+/* Also an image that is only read has a lock. */
+static bool has_image_on_file_server(DiskSearch *search, xmlNodePtr domain) {
+        _cleanup_nodes_ xmlXPathObjectPtr sources =
+                xml_select(domain, "devices/disk//source[@file or @volume]", "");
+        const xmlNode *source;
+
+        for (int i = 0; (source = xml_item(sources, i)); i++) {
+                PoolVolume volume;
+                ResolvedPath file;
+                bool is_volume = xml_get(source, "volume")[0] &&
+                                 pool_find_volume(source, read_pool, search->storage.root, &volume);
+                const Mount *mount =
+                        resolve(&search->storage, is_volume ? volume.path : xml_get(source, "file"), &file);
+
+                if (mount && !path_names_device(mount, file.path) && medium_of(mount) == MEDIUM_NETWORK_FS)
+                        return true;
+        }
+        return false;
+}
+
+/* "+64055:+64055" */
+static void take_user(RecordedDisk *disk, xmlNodePtr domain) {
+        _cleanup_(xmlFreep) xmlChar *label =
+                xmlNodeGetContent(xml_first(domain, "seclabel[@model = 'dac']/label", ""));
+        unsigned uid, gid;
+
+        if (label && sscanf((const char *) label, "+%u:+%u", &uid, &gid) == 2) {
+                disk->uid = uid;
+                disk->gid = gid;
+        }
+}
+
+typedef struct PresentDisks {
+        pid_t qemu_pid;
+        xmlXPathObjectPtr sources;
+        bool has_passed_device;
+} PresentDisks;
+
+/* QEMU completes the writes to a disk before it gives that up. */
+static int forget_if_detached(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
+        const PresentDisks *present = userdata;
+        const xmlNode *source;
+
+        if (disk->key.qemu_pid != present->qemu_pid ||
+                (disk->key.source == PASSED_SOURCE && present->has_passed_device))
+                return 0;
+        for (int i = 0; (source = xml_item(present->sources, i)); i++)
+                if (hash_source(source) == disk->key.source)
+                        return 0;
+        disk_record_remove(qemu, disk->key);
+        return 0;
+}
+
+static int record_disks(
+        const char *root, const QemuDomain *qemu, pid_t qemu_pid, xmlNodePtr domain, const char *text) {
+        _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain, WRITTEN_SOURCES, "");
+        DiskSearch search = { qemu, .has_async_teardown = strstr(text, "async-teardown"),
+                .boot_device = boot_device_find(domain), .disk.key.qemu_pid = qemu_pid };
+        const xmlNode *source, *passed = xml_first(domain, PASSED_DEVICES, "");
+        int r = sources ? search_begin(root, &search.storage) : -ENOMEM;
+
+        if (r < 0)
+                return r;
+        take_user(&search.disk, domain);
+        search.may_halt = qemu_pid > 0 && has_image_on_file_server(&search, domain);
+        for (int i = 0; (source = xml_item(sources, i)); i++)
+                add_source(&search, source);
+        if (passed && search.may_halt)
+                add_passed_device(&search, passed);
+        search_end(&search.storage);
+        r = search.error
+                    ?: disk_record_each(
+                               qemu, forget_if_detached, &(PresentDisks){ qemu_pid, sources, passed });
+        /* Last, since the disks then stand in for the exit. */
+        return r < 0 || !search.may_halt ? r : qemu_may_halt(qemu->proc, qemu_pid);
+}
+
+static pid_t read_pid_file(const QemuDomain *qemu) {
+        pid_t pid = 0;
+
+        safe_close(qemu_pid_file_open(qemu, &pid));
+        return pid;
+}
+
+int disk_search(const char *root, const QemuDomain *qemu, DiskSearchScope scope) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = NULL;
+        _cleanup_free_ char *text = NULL;
+        /* Before the status, which may lack a disk that a running QEMU has just got. */
+        pid_t pid = read_pid_file(qemu);
+        bool has_exited = pid > 0 && instance_state(qemu, pid) != INSTANCE_RUNNING;
+
+        if (!qemu->name[0] || (has_exited && disk_record_is_final(qemu, pid)))
+                return 0;
+        int r = read_document(qemu->pids, qemu->name, &text, &doc);
+        if (r == -ENOENT && scope == SEARCH_OR_DEFINITION)
+                r = read_document(LIBVIRT_DEFINITION_DIR, qemu->name, &text, &doc);
+        if (r < 0)
+                return r == -ENOENT ? 0 : r;
+        xmlNodePtr top = xmlDocGetRootElement(doc),
+                   domain = xml_first(top, "/domain | /domstatus/domain", "");
+        _cleanup_(xmlFreep) xmlChar *uuid = xmlNodeGetContent(xml_child(domain, "uuid"));
+        pid_t status_pid = (pid_t) strtol(xml_get(top, "pid"), NULL, 10);
+
+        if (!uuid)
+                return -EBADMSG;
+        /* Without a PID in its status, the guest has not begun to run. */
+        if (!uuid_equal((const char *) uuid, qemu->uuid) || (domain != top && status_pid <= 0))
+                return 0;
+        r = record_disks(root, qemu, status_pid, domain, text);
+        if (r < 0 || domain == top)
+                return r;
+        disk_record_forget_final(qemu);
+        if (has_exited && pid == status_pid)
+                (void) disk_record_set_final(qemu, pid); /* it only saves work */
+        return 0;
+}
+
+InstanceState instance_state(const QemuDomain *qemu, pid_t qemu_pid) {
+        _cleanup_close_ int pidfd = qemu_pid > 0 ? pidfd_open(qemu_pid, 0) : -1, current = -1, proc = -1;
+        ProcessStat stat = {};
+        pid_t current_pid = 0;
+
+        if (pidfd < 0) /* the number may be that of a thread by now */
+                return qemu_pid <= 0 || errno == ESRCH || errno == EINVAL || errno == ENOENT
+                               ? INSTANCE_GONE
+                               : INSTANCE_EXITING;
+        current = qemu_pidfd_open(qemu, &current_pid);
+        if (current >= 0 && current_pid == qemu_pid)
+                return INSTANCE_RUNNING;
+        if (qemu_is_halted(qemu->proc, qemu_pid))
+                return INSTANCE_HALTED;
+        proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        bool is_reused = process_stat(proc, qemu_pid, &stat) >= 0 &&
+                         (!process_is_qemu(&stat) || qemu_has_uuid(qemu, qemu_pid) == 0);
+        return is_reused || process_exits_within(pidfd, 0) ? INSTANCE_GONE : INSTANCE_EXITING;
+}
