@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash disable=SC2154 # tests/lib.sh sets "scratch"
+# Shareable data disks on storage that can fail, on top of tests/lib.sh. The kinds:
+#
+#   nbd, nbd-name   QEMU's own NBD client, with the address or the name of the host "san". Each disk has a server and a port of its own
+#   iscsi           QEMU's own iSCSI client. All disks are LUNs of one target on that host
+#   loop            a block device, whose backing file is on the FUSE mount /mnt/filer
+#   loop-held       the same, which another process holds open, so that QEMU's close does not flush it
+#   fuse            an image on /mnt/filer
+#   fuse-relay      an image on a FUSE mount of its own, whose server accepts a request and then waits for /mnt/filer
+#
+#   san_up                         boots "san". Call it before the other hosts boot, so that they know its name
+#   fuse_up HOST                   mounts /mnt/filer, which the last four kinds need
+#   disk_make HOST KIND NAME       sets ${disk_file[NAME]} to the file with the disk's bytes, as a path here, and ${disk_source[NAME]} to
+#                                  its name in a domain's XML
+#   disk_xml NAME IO CACHE         prints the disk as vdb, with the alias ua-data
+#   teardown_xml                   prints the element of a domain that turns on QEMU's asynchronous teardown
+#   write_command DOMAIN BYTE [BLOCK]   prints the command of virsh with which the domain, even if paused, submits a write of 4 KiB [block 1]
+#   flush_command DOMAIN           prints the one that waits for that write, and takes it from the page cache to the disk
+#   block_holds NAME BYTE [BLOCK]  succeeds if that block of the disk is filled with the byte, such as "aa"
+#   disk_failure KIND              prints the usual HOW for that kind
+#   storage_fails HOST HOW, storage_returns HOST HOW   HOW is "cut" (the cable of san), "stopped" (its servers) or "stalled" (/mnt/filer)
+[ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+
+declare -A disk_file=() disk_source=() disk_type=() disk_element=()
+iscsi_target=iqn.2020-01.org.fence-virt:san
+n_exports=0
+
+san_up() {
+        boot san
+        host san systemd-run -q --unit=san-iscsi tgtd -f
+        wait_until 20 host san tgtadm --lld iscsi --op new --mode target --tid 1 -T $iscsi_target || die "tgtd does not start"
+        host san tgtadm --lld iscsi --op bind --mode target --tid 1 -I ALL || die "tgtd accepts no initiators"
+}
+
+# Without extended attributes. Otherwise the kernel asks for one before each write, and a stalled server never gets the write itself.
+fuse_mount() { # HOST NAME SOURCE
+        host "$1" mkdir -p "$3" "/mnt/$2"
+        host "$1" systemd-run -q --unit="$2" bindfs -f --xattr-none -o attr_timeout=0,entry_timeout=0 "$3" "/mnt/$2"
+        wait_until 20 host "$1" mountpoint "/mnt/$2" || die "cannot mount /mnt/$2"
+}
+
+fuse_up() {
+        fuse_mount "$1" filer /srv/filer
+}
+
+san_listens() { # PORT
+        [ -n "$(host san ss -Hltn "sport = $1")" ]
+}
+
+export_nbd() { # NAME SERVER
+        local port=$((10809 + n_exports++))
+        host san systemd-run -q --unit="san-$1" qemu-nbd --persistent --shared=4 --format=raw --port=$port "--export-name=$1" "/srv/$1.img"
+        wait_until 20 san_listens $port || die "qemu-nbd does not serve $1"
+        disk_source[$1]=$1
+        disk_element[$1]="<source protocol='nbd' name='$1'><host name='$2' port='$port'/></source>"
+}
+
+export_iscsi() { # NAME
+        local lun=$((++n_exports))
+        host san tgtadm --lld iscsi --op new --mode logicalunit --tid 1 --lun $lun -b "/srv/$1.img" || die "tgtd does not serve $1"
+        disk_source[$1]=$iscsi_target/$lun
+        disk_element[$1]="<source protocol='iscsi' name='${disk_source[$1]}'><host name='$(address san)'/></source>"
+}
+
+# Loop devices belong to the machine, so another lab may take the free one first.
+attach_loop() { # HOST NAME
+        # shellcheck disable=SC2016
+        disk_source[$2]=$(host "$1" sh -ec 'test -e /dev/loop-control || mknod /dev/loop-control c 10 237
+                device=$(losetup -f | cut -d " " -f 1)
+                test -e "$device" || mknod -m 0666 "$device" b 7 "${device#/dev/loop}"
+                losetup "$device" "$0" && echo "$device"' "/mnt/filer/$2.img")
+}
+
+disk_make() {
+        local server=$1 directory=/srv/filer label="<seclabel model='dac' relabel='no'/>"
+        [[ $2 != @(nbd*|iscsi) ]] || server=san directory=/srv
+        disk_file[$3]=$(root_of "$server")$directory/$3.img
+        truncate -s 1M "${disk_file[$3]}" || die "cannot make the disk $3"
+        chmod 0666 "${disk_file[$3]}"
+        disk_type[$3]=network
+        case $2 in
+        nbd) export_nbd "$3" "$(address san)" ;;
+        nbd-name) export_nbd "$3" san ;;
+        iscsi) export_iscsi "$3" ;;
+        loop | loop-held)
+                wait_until 10 attach_loop "$1" "$3" || die "no loop device for $3"
+                at_exit host "$1" losetup -d "${disk_source[$3]}"
+                [ "$2" = loop ] || host "$1" systemd-run -q --unit="hold-$3" -p "StandardInput=file:${disk_source[$3]}" --service-type=exec sleep inf
+                disk_type[$3]=block disk_element[$3]="<source dev='${disk_source[$3]}'>$label</source>"
+                ;;
+        fuse | fuse-relay)
+                disk_source[$3]=/mnt/filer/$3.img
+                if [ "$2" = fuse-relay ]; then
+                        fuse_mount "$1" "relay-$3" /mnt/filer
+                        disk_source[$3]=/mnt/relay-$3/$3.img
+                fi
+                disk_type[$3]=file disk_element[$3]="<source file='${disk_source[$3]}'>$label</source>"
+                ;;
+        *) die "no such kind of disk: $2" ;;
+        esac
+}
+
+disk_xml() {
+        echo "<disk type='${disk_type[$1]}' device='disk'><driver name='qemu' type='raw' io='$2' cache='$3'/>${disk_element[$1]}" \
+                "<target dev='vdb' bus='virtio'/><shareable/><alias name='ua-data'/></disk>"
+}
+
+# libvirt has an element for it only since 9.6, and QEMU 8.1 renamed the option.
+teardown_xml() {
+        local arguments=(-async-teardown)
+        [[ $(qemu-system-x86_64 -help) != *-run-with* ]] || arguments=(-run-with async-teardown=on)
+        echo "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>$(printf "<arg value='%s'/>" "${arguments[@]}")</commandline>"
+}
+
+io_command() { # DOMAIN WORD...
+        echo "qemu-monitor-command --hmp $1 'qemu-io -d /machine/peripheral/ua-data/virtio-backend \"${*:2}\"'"
+}
+
+write_command() {
+        io_command "$1" aio_write -q -P "0x$2" $((${3:-1} * 4096)) 4096
+}
+
+flush_command() {
+        echo "$(io_command "$1" aio_flush); $(io_command "$1" flush)"
+}
+
+block_holds() {
+        [ "$(od -An -v -tx1 -w1 -j $((${3:-1} * 4096)) -N 4096 "${disk_file[$1]}" | uniq)" = " $2" ]
+}
+
+disk_failure() {
+        [[ $1 = @(nbd*|iscsi) ]] && echo cut || echo stalled
+}
+
+storage_fails() {
+        at_exit storage_returns "$@"
+        case $2 in
+        cut) lab cut san ;;
+        stopped) host san systemctl kill -s STOP 'san-*' ;;
+        stalled) host "$1" systemctl kill -s STOP filer ;;
+        esac || die "the storage is not $2"
+}
+
+storage_returns() {
+        case $2 in
+        cut) lab heal san ;;
+        stopped) host san systemctl kill -s CONT 'san-*' ;;
+        stalled) host "$1" systemctl kill -s CONT filer ;;
+        esac
+}
