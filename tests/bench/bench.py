@@ -2,7 +2,7 @@
 """Runs the benchmarks and prints the result table. Drives side.py in two lab hosts, which tools/bench has booted: `ours`, and `debian` or
 (--against) `theirs`. Measurements alternate between the two.
 
-    bench.py TOP LOAD_PROGRAM [--quick] [--json FILE] [--against COMMIT] [--hung]"""
+    bench.py TOP LOAD_PROGRAM [--quick] [--json FILE] [--against COMMIT] [--hung | --storage DISK...]"""
 
 import argparse
 import json
@@ -333,6 +333,20 @@ class Bench:
         self.asked_by_guest()
         self.both('machines_down', n=8)
 
+    def storage(self, disks: list[str]) -> None:
+        """An off of a machine with local disks, and with each of the data disks that tests/bench/storage has made."""
+        self.both('machines_up', n=1)
+        for requester, transport in ('a key', 'tcp'), ('a guest', 'serial'):
+            self.both('host_up', transport=transport, uris=[QEMU_URI], target='qemu1')
+            for disk in '', *disks:
+                self.both('use_data_disk', name=disk)
+                theirs, ours = self.turns(self.rounds(11, 5), 'machine_off')
+                self.timed(f'{requester} asks: off on {disk or "local disks"}', theirs, ours)
+                if not failures(theirs + ours):
+                    self.rows[-1]['verdict'] = compare.verdict_with_allowance(self.rows[-1]['theirs'], self.rows[-1]['ours'])
+        self.both('host_down')
+        self.both('machines_down', n=1)
+
     def run(self):
         rounds = self.rounds(5, 3)
         self.exposure()
@@ -405,7 +419,7 @@ class Bench:
     def conclude(self):
         """The exit status."""
         if self.against:
-            bad = [r for r in self.rows if r['verdict'] not in ('', 'same', 'faster')]
+            bad = [r for r in self.rows if r['verdict'] not in ('', 'same', 'faster', 'allowed')]
             print(f'bench: {len(bad)} of {len(self.rows)} rows slower than {self.against}, or failed')
             return 1 if bad else 0
         goals = [r['met'] for r in self.rows if r['met'] is not None]
@@ -421,12 +435,15 @@ def main():
     parser.add_argument('--json')
     parser.add_argument('--against')
     parser.add_argument('--hung', action='store_true')
+    parser.add_argument('--storage', nargs='+')
     arguments = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)       # still print the results so far
     bench = Bench(arguments.top, arguments.load, arguments.quick, arguments.against)
     try:
         if arguments.hung:
             bench.kills()
+        elif arguments.storage:
+            bench.storage(arguments.storage)
         else:
             bench.run()
     except KeyboardInterrupt:

@@ -14,12 +14,23 @@ CASES = {
     'more answers per second': ([90, 91, 92], [100, 101, 102], '/s', 'faster'),
     'more memory': ([100], [200], 'KiB', ''),
 }
+ALLOWANCES = {
+    '20 ms more on a short time': (10, 30, 'allowed'),
+    '21 ms more on a short time': (10, 31, 'slower'),
+    '20% more on a long time': (300, 360, 'allowed'),
+    '21% more on a long time': (300, 363, 'slower'),
+}
+
+
+def report(name, wanted, got):
+    print(f'PASS the benchmark on {name}' if got == wanted else f'FAIL the benchmark on {name}: wanted {wanted!r}, got {got!r}')
 
 
 def main():
     for name, (theirs, ours, unit, wanted) in CASES.items():
-        got = compare.verdict(theirs, ours, unit)
-        print(f'PASS the benchmark on {name}' if got == wanted else f'FAIL the benchmark on {name}: wanted {wanted!r}, got {got!r}')
+        report(name, wanted, compare.verdict(theirs, ours, unit))
+    for name, (theirs, ours, wanted) in ALLOWANCES.items():
+        report(name, wanted, compare.verdict_with_allowance(theirs, ours))
 
 
 if __name__ == '__main__':

@@ -103,6 +103,20 @@ class Side:
             hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', f'qemu{i}')
         return {}
 
+    def use_data_disk(self, name: str) -> dict:
+        """Restarts qemu1 with that disk of tests/bench/storage, or without a name, with none."""
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', 'qemu1')
+        with open('/run/qemu1.xml', encoding='utf-8') as file:
+            xml = file.read()
+        if name:
+            with open(f'/run/data-disks/{name}', encoding='utf-8') as file:
+                disk, _, extension = file.read().partition('\n')
+            xml = xml.replace('</devices>', f'{disk}</devices>{extension}')
+        hosts.write('/run/qemu1-data.xml', xml)
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'define', '/run/qemu1-data.xml')
+        self.start_again('qemu1')
+        return self.settle()
+
     def also_up(self, transport):
         hosts.run('systemctl', 'start', f'fence-virt-listen@{transport}.socket')
         wire.ask(self.key, wire.STATUS, TARGET)
