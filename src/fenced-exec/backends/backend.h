@@ -46,6 +46,7 @@ typedef struct TaskHandler {
         /* ACT reboot: see WORKER_EVENT_PERMIT_ENDED and WORKER_EVENT_START_RECORDED. */
         void (*permit_ended)(Task *t, void *userdata);
         void (*start_recorded)(Task *t, void *userdata);
+        void (*waiting)(Task *t, const char *why, void *userdata); /* ACT: see WORKER_EVENT_WAITING */
 } TaskHandler;
 
 typedef struct BackendType {

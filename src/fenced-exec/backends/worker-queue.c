@@ -261,6 +261,8 @@ static void on_progress(QueuedJob *job, const WorkerEvent *event) {
                 t->handler->permit_ended(t, t->userdata);
         else if (event->kind == WORKER_EVENT_START_RECORDED && t->handler)
                 t->handler->start_recorded(t, t->userdata);
+        else if (event->kind == WORKER_EVENT_WAITING && t->handler && t->handler->waiting)
+                t->handler->waiting(t, event->message, t->userdata);
 }
 
 void queue_on_activity(Backend *b) {

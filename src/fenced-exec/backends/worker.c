@@ -59,6 +59,7 @@ static bool fits_job(const WorkerEvent *event) {
         case WORKER_EVENT_DEAD:
         case WORKER_EVENT_PERMIT_ENDED:
         case WORKER_EVENT_START_RECORDED:
+        case WORKER_EVENT_WAITING:
                 return event->job == WORKER_JOB_ACT && event->n_records == 0;
         case WORKER_EVENT_ABSENT:
                 return event->job == WORKER_JOB_ABSENCE && event->n_records == 0;

@@ -43,6 +43,7 @@ struct Operation {
         bool is_starting; /* a reboot has killed the domain and may start it, or an "on" was granted */
         bool is_slow; /* that start has taken SLOW_START_USEC */
         uint64_t open_until_usec; /* a reboot: only its worker may report success before that */
+        char why_waiting[WORKER_MESSAGE_SIZE]; /* of WORKER_EVENT_WAITING, or "" */
         WorkerEvent death; /* of a reboot: WORKER_EVENT_DEAD */
         sd_event_source *deadline_timer, *poll_timer, *slow_start_timer;
         Absence *restart_lock;
@@ -357,6 +358,12 @@ static void on_start_recorded(Task *task, void *userdata) {
         drop_requests_of(op->queue, op->request.uuid);
 }
 
+static void on_waiting(Task *task, const char *why, void *userdata) {
+        Operation *op = userdata;
+
+        COPY_STRING(op->why_waiting, why);
+}
+
 static void on_domain_dead(Task *task, const WorkerEvent *event, void *userdata) {
         Operation *op = userdata;
         bool needs_lock =
@@ -364,6 +371,7 @@ static void on_domain_dead(Task *task, const WorkerEvent *event, void *userdata)
                 decision_restart_lock(event->act.is_shared, op->request.exclusive) != START_LOCK_NONE;
 
         op->death = *event;
+        op->why_waiting[0] = '\0';
         cancel_restart_lock(op); /* of a worker that was lost */
         op->restart_lock_deadline_usec = event_now(op->backend->event) + RESTART_LOCK_TIMEOUT_USEC;
         if (!needs_lock || is_wanted_off(op))
@@ -459,6 +467,7 @@ static int submit_task(Operation *op) {
                 .dead = on_domain_dead,
                 .permit_ended = on_permit_ended,
                 .start_recorded = on_start_recorded,
+                .waiting = on_waiting,
         };
         const TaskRequest request = { .kind = WORKER_JOB_ACT,
                 .request = &op->request,
@@ -487,6 +496,8 @@ static void answer_late(Operation *op) {
                 "%.100s did not %s in time. A later record will show the result",
                 elsewhere ? op->backend->address : "The operation has started, but",
                 elsewhere ? "answer" : "finish");
+        if (op->why_waiting[0])
+                COPY_STRING(late.message, op->why_waiting);
         task_let_wait(op->task);
         answer_waiters(op, &late);
 }
@@ -506,12 +517,20 @@ static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
+static void fail_behind_other(Operation *op) {
+        const Operation *first = find_first_queued(op->queue, op->request.uuid);
+
+        operation_fail(op, WORKER_FAILED,
+                first && first->why_waiting[0]
+                        ? first->why_waiting
+                        : "the deadline passed during another operation on this domain");
+}
+
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
         if (!op->task)
-                operation_fail(
-                        op, WORKER_FAILED, "the deadline passed during another operation on this domain");
+                fail_behind_other(op);
         else if (op->is_starting && operation_kills(op) && !stays_open(op))
                 return on_slow_start(s, usec, op);
         else if (is_granted(op))

@@ -151,6 +151,7 @@ static ActionOutcome signal_domain(Observer *o) {
         request.trace = trace_pass_on(o->libvirt->trace);
         COPY_STRING(request.uuid, o->uuid);
         job_trace(o->job, "Waiting for fenced-change to end QEMU with signals.");
+        observer_explain_wait(o, CAUSE_NOT_EXITED);
         ChangeReply reply = libvirt_ask_helper(o->libvirt, &request, NULL);
         if (reply.error == VIR_ERR_SYSTEM_ERROR &&
                 !process_exits_within(o->target.pidfd, 0)) /* fenced-change has died */

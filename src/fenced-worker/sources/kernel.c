@@ -7,6 +7,7 @@
 #include "qemu/domain-lock.h"
 #include "qemu/halted.h"
 #include "qemu/procfs.h"
+#include "sources/writes.h"
 
 #include <stdio.h>
 
@@ -93,6 +94,8 @@ void observe_exit(Observer *o) {
 
         o->found_pid = o->target.process.instance.pid;
         job_trace(o->job, "Waiting for QEMU (process %d) and all its threads to exit.", (int) o->found_pid);
+        if (o->target.pidfd >= 0 && !process_exits_within(o->target.pidfd, 0))
+                observer_explain_wait(o, CAUSE_NOT_EXITED);
         if (o->target.pidfd >= 0 && qemu_await_end(&qemu, o->target.pidfd, o->found_pid, deadline_usec) != 1)
                 o->facts.exit = PROCESSES_RUNNING;
         else

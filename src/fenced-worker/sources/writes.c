@@ -2,13 +2,14 @@
 
 #include "sources/writes.h"
 
+#include "basic/log.h"
 #include "basic/wait.h"
 #include "qemu/hook-state.h"
 #include "rules/kill.h"
 #include "writes/disk-record.h"
 
-/* The status of a host shows that a fence would wait, and does not wait with it. */
-#define SURVEY_USEC (500 * USEC_PER_MSEC)
+/* Only an operation waits longer. A lookup must answer before its host counts as unresponsive. */
+#define BRIEF_USEC (500 * USEC_PER_MSEC)
 /* After a longer wait, the domain may have been started. */
 #define FRESH_USEC (50 * USEC_PER_MSEC)
 
@@ -40,27 +41,41 @@ static bool is_record_complete(const QemuDomain *qemu, bool has_hook) {
         return pid_file == -ENOENT ? has_hook : pid_file >= 0 && disk_record_is_final(qemu, pid);
 }
 
-static uint64_t time_to_wait(const Job *job) {
-        uint64_t usec = usec_until(job->input.deadline_usec - KILL_REPLY_MARGIN_USEC);
+void observer_explain_wait(const Observer *o, Cause cause) {
+        const QemuDomain qemu = observer_qemu(o);
+        char disks[CAUSE_DISKS_SIZE], text[CAUSE_TEXT_SIZE];
 
-        return job->input.flags & WORKER_JOB_CHECK_CHANGE ? min_usec(usec, SURVEY_USEC) : usec;
+        disk_record_describe(&qemu, disks, sizeof(disks));
+        if (!disks[0])
+                return;
+        cause_describe(
+                cause, &(CauseDetails){ .disks = disks, .pid = o->target.process.instance.pid }, text);
+        if (cause == CAUSE_WRITES_PENDING)
+                log_warning("Domain %s is not off yet. %s", o->name[0] ? o->name : o->uuid, text);
+        job_explain_wait(o->job, text);
+}
+
+static ChangeReply await_writes(Observer *o, ReadDepth depth) {
+        uint64_t deadline_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC;
+
+        job_trace(o->job, "Waiting for fenced-change to see the last writes of the domain end.");
+        const ChangeReply reply = ask_for_writes(o, depth, min_usec(usec_until(deadline_usec), BRIEF_USEC));
+        if (reply.error != VIR_ERR_OPERATION_TIMEOUT || o->job->input.kind != WORKER_JOB_ACT)
+                return reply;
+        observer_explain_wait(o, CAUSE_WRITES_PENDING);
+        return ask_for_writes(o, depth, usec_until(deadline_usec));
 }
 
 void observe_writes(Observer *o) {
         const QemuDomain qemu = observer_qemu(o);
         uint64_t began_usec = now_monotonic();
         bool has_hook = is_hook_active();
-        char disks[CAUSE_DISKS_SIZE];
 
         if (is_record_complete(&qemu, has_hook) && disk_record_is_empty(&qemu)) {
                 o->facts.writes = WRITES_ENDED;
                 return;
         }
-        disk_record_describe(&qemu, disks, sizeof(disks));
-        job_trace(o->job, "Waiting for the last writes of the domain to end%s%s.", disks[0] ? ": " : "",
-                disks);
-        const ChangeReply reply =
-                ask_for_writes(o, has_hook ? READ_STATUS : READ_DEFINITIONS, time_to_wait(o->job));
+        const ChangeReply reply = await_writes(o, has_hook ? READ_STATUS : READ_DEFINITIONS);
         if (reply.error != 0) {
                 COPY_STRING(o->error, reply.message);
                 o->facts.writes = reply.error == VIR_ERR_OPERATION_TIMEOUT ? WRITES_PENDING : WRITES_UNKNOWN;

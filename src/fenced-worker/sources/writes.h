@@ -7,5 +7,8 @@
 
 void observe_writes(Observer *o);
 
+/* Before a kill waits for the exit or for the writes, which has no practical limit. Does nothing unless the domain has recorded disks. */
+void observer_explain_wait(const Observer *o, Cause cause);
+
 /* Before a kill. libvirt forgets the disks of the instance when it cleans up, and without the hook nobody else records them. */
 void observer_record_disks(Observer *o);

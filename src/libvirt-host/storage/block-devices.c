@@ -151,7 +151,11 @@ static bool is_whole_local(StorageSearch *s, char *path) {
         r = search_names(s, &parts, "sys/%s/slaves", path);
         if (r < 0 && r != -ENOENT)
                 return search_fail_errno(s, r);
-        return parts.n > 0 ? are_all_local(s, &parts) : is_disk_local(s, path, bus);
+        if (parts.n > 0)
+                return are_all_local(s, &parts);
+        /* dmsetup wipe_table and remove --force leave only an error target, whatever was below. */
+        return starts_with(name, "dm-") ? search_fail_undecided(s, "is on a volume without any device")
+                                        : is_disk_local(s, path, bus);
 }
 
 /* `name` is the kernel's device name. */

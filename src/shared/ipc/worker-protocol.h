@@ -115,6 +115,7 @@ typedef enum WorkerEventKind {
         WORKER_EVENT_DEAD, /* ACT reboot: the kill is proven, and the worker asks whether to restart the domain */
         WORKER_EVENT_PERMIT_ENDED, /* ACT reboot: no start can begin any more, so WorkerGrant.wait_msec no longer applies */
         WORKER_EVENT_START_RECORDED, /* ACT reboot with `wants_early_reply`: the executor may reply */
+        WORKER_EVENT_WAITING, /* ACT: `message` says why it has not ended, should a deadline pass */
         WORKER_EVENT_RESULT,
         /* Only from fenced-worker --events, which has no job */
         WORKER_EVENT_DOMAIN, /* its one record has changed */

@@ -290,6 +290,13 @@ void job_allow_early_reply(Job *job) {
         (void) tell_executor(job, &event);
 }
 
+void job_explain_wait(Job *job, const char *why) {
+        WorkerEvent event = event_of(job, WORKER_EVENT_WAITING);
+
+        ellipsize(event.message, sizeof(event.message), "%s", why);
+        (void) tell_executor(job, &event);
+}
+
 void job_record(Job *job) {
         if (!job->granted)
                 return;

@@ -63,6 +63,9 @@ void job_release_reply(Job *job);
 /* Lets the executor answer the reboot now. The result of the job still follows the start. */
 void job_allow_early_reply(Job *job);
 
+/* ACT: gives the executor a reason for the requests whose deadline passes from now on. */
+void job_explain_wait(Job *job, const char *why);
+
 /* Writes the audit record, if the job was granted. */
 void job_record(Job *job);
 
