@@ -2,9 +2,11 @@
 
 #include "orphans.h"
 
+#include "basic/hash.h"
 #include "basic/ip-address.h"
 #include "basic/log.h"
 #include "basic/netlink-dump.h"
+#include "basic/wait.h"
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
@@ -15,11 +17,17 @@
 #define CLOSING_STATES (1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSING | 1U << TCP_LAST_ACK)
 #define RESOLVE_USEC   (500 * USEC_PER_MSEC)
 
+/* A server that works has closed its side by then. */
+#define CLOSE_USEC USEC_PER_SEC
+#define ANSWER_SEC 5
+
 /* One lost packet does not make a server unreachable. */
 enum { UNANSWERED_RETRIES = 2 };
 
 typedef struct OrphanSearch {
+        const QemuDomain *qemu;
         const RecordedDisk *disk;
+        uint64_t overdue_usec;
         Address servers[RESOLVE_ADDRESSES_MAX];
         int n_servers; /* 0 until they are needed; negative if the name cannot be resolved */
         bool is_pending;
@@ -70,6 +78,16 @@ static int abort_orphan(const struct inet_diag_msg *orphan) {
         return netlink_change(NETLINK_SOCK_DIAG, &request.h);
 }
 
+static void record_stalled_server(const OrphanSearch *search, const Address *server, uint16_t port) {
+        RecordedDisk stalled = *search->disk;
+
+        stalled.traits.medium = MEDIUM_STALLED_SERVER;
+        stalled.first_port = stalled.last_port = port;
+        COPY_STRING(stalled.place, address_format(server).text);
+        stalled.key.part = hash32_add(HASH32_INIT + port, stalled.place);
+        (void) disk_record_add(search->qemu, &stalled); /* each look tries again */
+}
+
 static void visit_connection(const void *fixed, RtnetlinkBytes attributes, void *userdata) {
         const struct inet_diag_msg *orphan = fixed;
         OrphanSearch *search = userdata;
@@ -86,32 +104,67 @@ static void visit_connection(const void *fixed, RtnetlinkBytes attributes, void 
                 return;
         if (streq(disk->place, ANY_SERVER) ? !has_data : !leads_to_server(search, orphan))
                 return;
+        const Address peer = peer_of(orphan);
         if (!is_unanswered) {
                 search->is_pending = true;
+                if (orphan->idiag_retrans == 0 && now_monotonic() >= search->overdue_usec)
+                        record_stalled_server(search, &peer, port);
                 return;
         }
-        const Address peer = peer_of(orphan);
         int r = abort_orphan(orphan);
         if (r >= 0)
                 log_notice(
-                        "Aborted a closed connection to %s port %u, which could still have delivered writes to disk %s",
-                        address_format(&peer).text, port, disk->target);
+                        "Aborted a closed connection to %s port %u, which could still have delivered writes of domain %s to its disk %s",
+                        address_format(&peer).text, port, search->qemu->uuid, disk->target);
         else
                 search->is_pending = true;
 }
 
-int orphans_end(const RecordedDisk *disk) {
+static int visit_connections(OrphanSearch *search) {
         static const uint8_t families[] = { AF_INET, AF_INET6 };
-        OrphanSearch search = { disk };
 
+        search->is_pending = false;
         for (size_t i = 0; i < ELEMENTSOF(families); i++) {
                 RtnetlinkRequest request;
 
                 (void) begin_request(&request, SOCK_DIAG_BY_FAMILY, families[i]);
                 int r = netlink_dump_matching(NETLINK_SOCK_DIAG, &request.h, sizeof(struct inet_diag_msg),
-                        visit_connection, &search);
+                        visit_connection, search);
                 if (r < 0)
                         return r;
         }
-        return !search.is_pending;
+        return !search->is_pending;
+}
+
+int orphans_end(const QemuDomain *qemu, const RecordedDisk *disk) {
+        OrphanSearch search = { qemu, disk, now_monotonic() + CLOSE_USEC };
+        int r = visit_connections(&search);
+
+        for (uint64_t usec = USEC_PER_MSEC; r == 0 && wait_interval(usec, search.overdue_usec);
+                usec += usec / 2)
+                r = visit_connections(&search);
+        return r;
+}
+
+/* Sends nothing, so the protocol does not matter. The kernel accepts a connection for a server that is stopped, but does not close it. */
+int orphans_ask_server(const RecordedDisk *disk) {
+        const struct timeval timeout = { ANSWER_SEC };
+        char greeting[256];
+        Address server;
+
+        if (!address_parse(disk->place, &server))
+                return -EBADMSG;
+        address_set_port(&server, disk->first_port);
+        _cleanup_close_ int fd = socket(server.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) < 0 ||
+                setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
+                setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 },
+                        sizeof(struct linger)) < 0) /* leaves no orphan */
+                return -errno;
+        if (connect(fd, &server.any, socket_address_size(&server)) >= 0 && shutdown(fd, SHUT_WR) >= 0 &&
+                read(fd, greeting, sizeof(greeting)) >= 0)
+                return 1;
+        return errno == ECONNREFUSED || errno == ECONNRESET ? 1
+               : errno == EAGAIN || errno == EINPROGRESS    ? 0
+                                                            : -errno;
 }

@@ -23,25 +23,34 @@
 #define PAUSE_MIN_USEC 250
 #define PAUSE_MAX_USEC (100 * USEC_PER_MSEC)
 
-typedef int (*Observation)(const RecordedDisk *disk);
-
-static const Observation observations[_WRITE_END_MAX] = {
-        [WRITE_END_WRITEBACK] = barrier_writeback,
-        [WRITE_END_DEVICE_IDLE] = barrier_device_idle,
-        [WRITE_END_FILE_IDLE] = barrier_file_idle,
-        [WRITE_END_FILE_SYNCED] = barrier_file_synced,
-        [WRITE_END_CONNECTIONS] = orphans_end,
-};
+/* Returns 1 once the writes have ended, 0 if it should be called again, or a negative errno. */
+static int observe(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
+        switch (end) {
+        case WRITE_END_WRITEBACK:
+                return barrier_writeback(disk);
+        case WRITE_END_DEVICE_IDLE:
+                return barrier_device_idle(disk);
+        case WRITE_END_FILE_IDLE:
+                return barrier_file_idle(disk);
+        case WRITE_END_FILE_SYNCED:
+                return barrier_file_synced(disk);
+        case WRITE_END_CONNECTIONS:
+                return orphans_end(qemu, disk);
+        default:
+                assert(end == WRITE_END_SERVER_ANSWERS);
+                return orphans_ask_server(disk);
+        }
+}
 
 /* Healthy storage takes a round trip, and dead storage minutes. */
 static uint64_t pause_after(uint64_t began_usec) {
         return min_usec(PAUSE_MIN_USEC + (now_monotonic() - began_usec) / 8, PAUSE_MAX_USEC);
 }
 
-static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, Observation observe) {
+static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
         uint64_t began_usec = now_monotonic();
 
-        for (int r, logged = 0; (r = observe(disk)) <= 0; sleep_usec(pause_after(began_usec)))
+        for (int r, logged = 0; (r = observe(qemu, disk, end)) <= 0; sleep_usec(pause_after(began_usec)))
                 if (r < 0 && r != TAKE(logged, r))
                         log_warning_errno(r,
                                 "Cannot tell whether the writes of domain %s to its disk %s (%s) have ended, trying again: %m",
@@ -50,7 +59,7 @@ static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, 
 }
 
 /* Does nothing if another child has the disk. */
-static int start_observer(const QemuDomain *qemu, const RecordedDisk *disk, Observation observe) {
+static int start_observer(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
         _cleanup_close_ int fd = state_open(DIR_CHANGE_RUN, OBSERVERS_NAME, O_RDWR | O_CREAT);
         uint32_t hash = hash32_add(disk->key.source + disk->key.part, qemu->uuid);
         struct flock range = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = hash / 2, .l_len = 1 };
@@ -59,7 +68,7 @@ static int start_observer(const QemuDomain *qemu, const RecordedDisk *disk, Obse
                 return fd < 0 ? fd : errno == EAGAIN ? 0 : -errno;
         pid_t pid = child_fork(fd);
         if (pid == 0) {
-                observe_until_end(qemu, disk, observe);
+                observe_until_end(qemu, disk, end);
                 _exit(EXIT_SUCCESS);
         }
         return pid < 0 ? pid : 0;
@@ -86,7 +95,7 @@ static int visit_disk(const QemuDomain *qemu, const RecordedDisk *disk, void *us
                 return 0;
         }
         pass->is_pending = true;
-        int r = has_ended && end != WRITE_END_EXIT ? start_observer(qemu, disk, observations[end]) : 0;
+        int r = has_ended && end != WRITE_END_EXIT ? start_observer(qemu, disk, end) : 0;
         pass->error = pass->error ?: r;
         return 0;
 }

@@ -472,7 +472,7 @@ Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
 Cause domain_exit_obstacle(Evaluation *e) {
         switch (fact_exit(e)) {
         case PROCESSES_NONE:
-                return domain_write_obstacle(e);
+                return CAUSE_NONE;
         case PROCESSES_UNKNOWN:
                 return CAUSE_PROCESSES_UNKNOWN;
         default:

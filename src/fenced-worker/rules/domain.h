@@ -82,5 +82,5 @@ Cause domain_absence(Evaluation *e, AbsenceQuestion question);
 /* Why a write of an instance that has exited may still arrive, or CAUSE_NONE. Read it after the processes. */
 Cause domain_write_obstacle(Evaluation *e);
 
-/* During a kill: why the target may still write, or CAUSE_NONE. */
+/* During a kill: why a process of the target may still write, or CAUSE_NONE. */
 Cause domain_exit_obstacle(Evaluation *e);

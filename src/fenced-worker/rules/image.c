@@ -5,10 +5,13 @@
 #include "rules/domain.h"
 #include "rules/migration.h"
 
+/* The writes come last. They can take as long as the storage is away, and the end of the instance must be on record by then. */
 static KillStep succeed(const Deciding *d) {
         assert(d->progress.finding != FINDING_NONE && d->progress.proof != PROOF_NONE);
-        return d->progress.doubt == DOUBT_SPLIT_BRAIN ? fail(d, CAUSE_SPLIT_BRAIN)
-                                                      : step_because(d, STEP_SUCCEED, CAUSE_NONE);
+        Cause cause =
+                d->progress.doubt == DOUBT_SPLIT_BRAIN ? CAUSE_SPLIT_BRAIN : domain_write_obstacle(d->e);
+
+        return cause != CAUSE_NONE ? fail(d, cause) : step_because(d, STEP_SUCCEED, CAUSE_NONE);
 }
 
 KillStep image_note_fence(Deciding *d) {

@@ -28,8 +28,7 @@ static bool has_later_instance(Evaluation *e) {
 static KillStep leave_later_instance(Deciding *d) {
         if (!d->e->site->is_only_host && !fact_pid_file(d->e).is_restart && !fact_has_local_storage(d->e))
                 return fail(d, CAUSE_LATER_INSTANCE);
-        Cause cause = domain_write_obstacle(d->e);
-        return cause != CAUSE_NONE ? fail(d, cause) : image_clear_found_off(d, FINDING_SUPERSEDED);
+        return image_clear_found_off(d, FINDING_SUPERSEDED);
 }
 
 /* Any call that needs an ordinary thread of libvirtd belongs here, before the grant: without an answer, the job does without libvirt. */

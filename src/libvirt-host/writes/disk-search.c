@@ -26,6 +26,9 @@
         "devices/hostdev[@type != 'scsi'] | devices/interface[(. | actual)/@type = 'hostdev' or @type = 'vdpa'] | " \
         "devices/disk[@type = 'nvme' or @type = 'dir' or starts-with(@type, 'vhost')] | devices/filesystem[not(readonly)]"
 
+#define ASYNC_TEARDOWN \
+        "features/async-teardown[@enabled = 'yes'] | *[local-name() = 'commandline']/*[contains(@value, 'async-teardown')]"
+
 enum { PASSED_SOURCE = 0 }; /* one entry stands for all of them */
 
 typedef struct DiskSearch {
@@ -165,7 +168,7 @@ static void add_servers(DiskSearch *search, const xmlNode *source, const char *p
 
 /* Definitions */
 
-static int read_document(const char *directory, const char *name, char **ret_text, xmlDocPtr *ret) {
+static int read_document(const char *directory, const char *name, xmlDocPtr *ret) {
         _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
         _cleanup_free_ char *text = NULL;
         size_t size = 0;
@@ -176,18 +179,16 @@ static int read_document(const char *directory, const char *name, char **ret_tex
         xmlDocPtr doc = xml_parse(text, size);
         if (!doc)
                 return -EBADMSG;
-        *ret_text = TAKE(text, NULL);
         *ret = doc;
         return 0;
 }
 
 static xmlDocPtr read_pool(const char *directory, const char *name, const void *root) {
-        _cleanup_free_ char *text = NULL;
         xmlDocPtr doc = NULL;
         char path[PATH_MAX];
 
         (void) snprintf(path, sizeof(path), "%s%s", (const char *) root, directory);
-        (void) read_document(path, name, &text, &doc);
+        (void) read_document(path, name, &doc);
         return doc;
 }
 
@@ -230,14 +231,22 @@ static const xmlNode *device_of(const xmlNode *source) {
         return source;
 }
 
-static uint32_t hash_source(const xmlNode *source) {
-        static const char *const attributes[] = { "file", "dev", "pool", "volume", "protocol", "name" };
-        uint32_t hash = hash32_add(HASH32_INIT, xml_get(xml_child(device_of(source), "alias"), "name"));
+static uint32_t hash_attributes(uint32_t hash, const xmlNode *element) {
+        static const char *const names[] = { "bus", "dev", "file", "name", "pool", "port", "protocol",
+                "target", "unit", "volume" };
 
-        hash = hash32_add(hash, xml_get(xml_child(device_of(source), "target"), "dev"));
-        for (size_t i = 0; i < ELEMENTSOF(attributes); i++)
-                hash = hash32_add(hash, xml_get(source, attributes[i]));
-        return hash32_add(hash, xml_get(xml_child(source, "host"), "name"));
+        for (size_t i = 0; i < ELEMENTSOF(names); i++)
+                hash = hash32_add(hash32_add(hash, xml_get(element, names[i])), "/");
+        return hash;
+}
+
+static uint32_t hash_source(const xmlNode *source) {
+        static const char *const children[] = { "adapter", "address", "host" };
+        uint32_t hash = hash_attributes(HASH32_INIT, xml_child(device_of(source), "target"));
+
+        for (size_t i = 0; i < ELEMENTSOF(children); i++)
+                hash = hash_attributes(hash, xml_child(source, children[i]));
+        return hash_attributes(hash, source);
 }
 
 static void add_source(DiskSearch *search, const xmlNode *source) {
@@ -259,12 +268,12 @@ static void add_source(DiskSearch *search, const xmlNode *source) {
         };
         if (xml_get(source, "protocol")[0])
                 add_servers(search, source, xml_get(source, "protocol"));
+        else if (path[0] == '/') /* later versions of libvirt also store that of a volume */
+                add_path(search, path);
         else if (xml_get(source, "volume")[0])
                 add_volume(search, source);
         else if (xml_child(source, "adapter"))
                 add_host_device(search, source);
-        else if (path[0] == '/')
-                add_path(search, path);
 }
 
 static void add_passed_device(DiskSearch *search, const xmlNode *device) {
@@ -294,15 +303,21 @@ static bool has_image_on_file_server(DiskSearch *search, xmlNodePtr domain) {
         return false;
 }
 
-/* "+64055:+64055" */
-static void take_user(RecordedDisk *disk, xmlNodePtr domain) {
+/* After the exit, only the label is left. It is "+64055:+64055", unless the administrator has chosen it. */
+static void take_user(const QemuDomain *qemu, RecordedDisk *disk, xmlNodePtr domain) {
         _cleanup_(xmlFreep) xmlChar *label =
                 xmlNodeGetContent(xml_first(domain, "seclabel[@model = 'dac']/label", ""));
         unsigned uid, gid;
+        char path[PATH_MAX];
+        struct stat st;
 
+        (void) snprintf(path, sizeof(path), "%s/%d", qemu->proc, (int) disk->key.qemu_pid);
         if (label && sscanf((const char *) label, "+%u:+%u", &uid, &gid) == 2) {
                 disk->uid = uid;
                 disk->gid = gid;
+        } else if (stat(path, &st) >= 0) {
+                disk->uid = st.st_uid;
+                disk->gid = st.st_gid;
         }
 }
 
@@ -327,17 +342,16 @@ static int forget_if_detached(const QemuDomain *qemu, const RecordedDisk *disk, 
         return 0;
 }
 
-static int record_disks(
-        const char *root, const QemuDomain *qemu, pid_t qemu_pid, xmlNodePtr domain, const char *text) {
+static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid, xmlNodePtr domain) {
         _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain, WRITTEN_SOURCES, "");
-        DiskSearch search = { qemu, .has_async_teardown = strstr(text, "async-teardown"),
+        DiskSearch search = { qemu, .has_async_teardown = xml_first(domain, ASYNC_TEARDOWN, ""),
                 .boot_device = boot_device_find(domain), .disk.key.qemu_pid = qemu_pid };
         const xmlNode *source, *passed = xml_first(domain, PASSED_DEVICES, "");
         int r = sources ? search_begin(root, &search.storage) : -ENOMEM;
 
         if (r < 0)
                 return r;
-        take_user(&search.disk, domain);
+        take_user(qemu, &search.disk, domain);
         search.may_halt = qemu_pid > 0 && has_image_on_file_server(&search, domain);
         for (int i = 0; (source = xml_item(sources, i)); i++)
                 add_source(&search, source);
@@ -360,16 +374,15 @@ static pid_t read_pid_file(const QemuDomain *qemu) {
 
 int disk_search(const char *root, const QemuDomain *qemu, DiskSearchScope scope) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = NULL;
-        _cleanup_free_ char *text = NULL;
         /* Before the status, which may lack a disk that a running QEMU has just got. */
         pid_t pid = read_pid_file(qemu);
         bool has_exited = pid > 0 && instance_state(qemu, pid) != INSTANCE_RUNNING;
 
         if (!qemu->name[0] || (has_exited && disk_record_is_final(qemu, pid)))
                 return 0;
-        int r = read_document(qemu->pids, qemu->name, &text, &doc);
+        int r = read_document(qemu->pids, qemu->name, &doc);
         if (r == -ENOENT && scope == SEARCH_OR_DEFINITION)
-                r = read_document(LIBVIRT_DEFINITION_DIR, qemu->name, &text, &doc);
+                r = read_document(LIBVIRT_DEFINITION_DIR, qemu->name, &doc);
         if (r < 0)
                 return r == -ENOENT ? 0 : r;
         xmlNodePtr top = xmlDocGetRootElement(doc),
@@ -382,7 +395,7 @@ int disk_search(const char *root, const QemuDomain *qemu, DiskSearchScope scope)
         /* Without a PID in its status, the guest has not begun to run. */
         if (!uuid_equal((const char *) uuid, qemu->uuid) || (domain != top && status_pid <= 0))
                 return 0;
-        r = record_disks(root, qemu, status_pid, domain, text);
+        r = record_disks(root, qemu, status_pid, domain);
         if (r < 0 || domain == top)
                 return r;
         disk_record_forget_final(qemu);

@@ -15,7 +15,10 @@ WriteEnd write_end_of(DiskTraits disk, bool has_exited) {
         /* The kernel goes on sending what a closed socket holds. */
         case MEDIUM_CONNECTION:
                 return has_exited ? WRITE_END_CONNECTIONS : WRITE_END_EXIT;
-        /* Only the last process that closes a device writes its dirty pages. */
+                /* It may hold a write for longer than the kernel remembers the connection. */
+        case MEDIUM_STALLED_SERVER:
+                return WRITE_END_SERVER_ANSWERS;
+                /* Only the last process that closes a device writes its dirty pages. */
         case MEDIUM_DEVICE:
                 if (!has_exited || !disk.is_awaited)
                         return WRITE_END_DEVICE_IDLE;

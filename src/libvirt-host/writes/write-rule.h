@@ -11,6 +11,7 @@ typedef enum DiskMedium {
         MEDIUM_FUSE,
         MEDIUM_DEVICE,
         MEDIUM_CONNECTION, /* QEMU or nbdkit is the client of a storage server */
+        MEDIUM_STALLED_SERVER, /* one that has not closed such a connection */
         MEDIUM_OTHER, /* a device that QEMU passes through, or a directory */
         _MEDIUM_MAX,
 } DiskMedium;
@@ -32,7 +33,7 @@ typedef enum WriteEnd {
         WRITE_END_FILE_IDLE, /* QEMU's open file is released, or its file system has no write in flight */
         WRITE_END_FILE_SYNCED, /* the server answers, and the client has completed the writes to that file */
         WRITE_END_CONNECTIONS, /* no connection to the servers has outlived its process */
-        _WRITE_END_MAX,
+        WRITE_END_SERVER_ANSWERS, /* it serves a new connection */
 } WriteEnd;
 
 /* has_exited: and not only halted, with its files open and its requests pending. */
