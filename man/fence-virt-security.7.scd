@@ -165,7 +165,8 @@ QEMU that the domain's PID file names and that has the domain's UUID; without li
 such as virtiofsd, must hold the lock on a PID file that libvirt has made for that instance, or descend from a process that does.
 
 The attacker *can* learn where the symbolic links to a domain's disks and to the exported directories lead, and the _shared\_filesystems_ of
-_qemu.conf_. It *cannot* have any other path examined: it gives fenced-change only the name of a domain.
+_qemu.conf_. It *cannot* have any other path examined: it gives fenced-change only the name or UUID of a domain. Every local user can read the paths and servers
+of shared disks in _/run/fence-virt-helpers_.
 
 _fence-virt-start.service_ makes those starts. It runs as root with write access to libvirt, and has _CAP_DAC_OVERRIDE_, but no network and
 no devices. It writes only to the directories of the gate, the hook and the managed save images. A record gives it a UUID, a name and times;

@@ -34,7 +34,7 @@ Units that run a shell, systemctl, Pacemaker's tools or fence-virtctl use the po
 |  fence_virt_worker_t
 :  connect to libvirt, read the state of processes, and look up any path
 |  fence_virt_change_t
-:  connect to libvirt, and kill QEMU; also for fenced-restore-limit
+:  connect to libvirt, kill QEMU, read disks, abort TCP connections and connect to any port; also for fenced-restore-limit
 |  fence_virt_cluster_t
 :  connect to corosync; also for fenced-outage
 |  fence_virt_callback_t, fence_virt_amqp_t, fence_virt_manager_t

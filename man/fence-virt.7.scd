@@ -40,7 +40,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 # GUARANTEES
 
 *No success without proof*
-	_off_ and _reboot_ succeed only if the host has evidence that the guest is off. "Not found", "unreachable" and timeouts are
+	_off_ and _reboot_ succeed only if the host has evidence that the guest is off, and that none of its writes can still reach a disk
+	that another machine uses. "Not found", "unreachable" and timeouts are
 	failures. The proof depends on the backend; see WHAT FENCED MEANS.
 
 *A hung guest can be fenced*
@@ -75,8 +76,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 	The host permits only what a group allows, and logs every decision. See *fence-virt-security*(7).
 
 *No need for libvirt*
-	The host can fence a local QEMU even if libvirtd or the storage hangs, unless the guest may be migrating, being saved or
-	restored. See QUIET DOMAINS in *fenced-change*(8).
+	The host can fence a local QEMU even if libvirtd or its clean-up hangs, unless the guest may be migrating, being saved or
+	restored. See QUIET DOMAINS in *fenced-change*(8). If a disk of the guest hangs, see "Pending writes" below.
 
 *No head-of-line blocking*
 	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs
@@ -84,7 +85,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 # REMAINING RISKS
 
-Normally, a host reports a guest as off only after it has seen the guest's QEMU exit, or has evidence that the guest's host has no power.
+Normally, a host reports a guest as off only after it has seen the guest's QEMU exit and its writes end, or has evidence that the guest's host has no power.
 This section lists the known exceptions to that rule, the likeliest first. Most of them end in one of two ways. A guest that still runs is reported as off, so its cluster starts the same work
 on another node. Or a guest runs twice. Either can destroy data on shared disks.
 
@@ -224,10 +225,18 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Other process*
 	A fence ends QEMU, and the helpers that libvirt has started for the guest, such as virtiofsd. A daemon that you have started yourself, such as the
-	server of a vhost-user disk, can still finish the guest's writes after the fence. If the hook is not active, so can a helper that libvirt has
+	server of a vhost-user disk or of an NBD disk on a UNIX socket, can still finish the guest's writes after the fence. If the hook is not active, so can a helper that libvirt has
 	failed to end earlier.
 
 	Let libvirt start such daemons, and keep the hook active.
+
+*Write out of sight*
+	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has taken a write, goes on answering, and executes
+	that write much later can overwrite the successor's data. The host also knows only the disks that libvirt knows. It does not wait for a disk in
+	_<qemu:commandline>_, nor for one that is passed as a descriptor under another path. If the hook is not active, it misses a disk that only the
+	live definition of a crashed guest had.
+
+	Define all disks in libvirt, and keep the hook active. On a LUN, add storage fencing such as *fence_scsi*(8) as a second level.
 
 *Wrong report*
 	If a host passes the fence on to another system, it must believe the answer. If a remote libvirt, an oVirt engine, a fence agent or a power
@@ -265,7 +274,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 :< *Proof*
 :< *Limit*
 |  libvirt with local QEMU
-:  the kernel reports the exit of QEMU
+:  the kernel reports the exit of QEMU, and the end of its writes
 :  a second instance on another host goes unnoticed
 |  cluster, amqp
 :  the same, on the host that runs the guest
@@ -280,13 +289,60 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 :  the fence agent's status
 :  see *fenced-delegate*(8)
 
-A QEMU whose storage hangs can take long to exit, and a fence waits for it. If libvirt no longer lists that process, the host
+A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
+remote libvirt or a driver other than QEMU, it deletes the image.
+
+## Pending writes
+
+If the path to a disk fails, a write of the guest can wait in the host for hours, and arrive when the path returns. It would then overwrite what the
+cluster has written since. So a guest is off only once the writes have ended to each disk that is shared (see below) or _<shareable/>_. That
+also holds for a guest that has crashed, or was stopped with *virsh*. Other local disks need no more than the exit.
+
+[[ *Disk*
+:< *Evidence after the exit of QEMU*
+:< *While the path is down*
+|  NBD, iSCSI, Ceph or another _type='network'_
+:  no closed connection to the server has data left
+:  succeeds; the host aborts such connections
+|  the guest's own boot image on NFS 4
+:  none; QEMU's lock outlasts its writes
+:  succeeds, but see below
+|  any other image on NFS, SMB or CephFS
+:  the client has completed the writes to the file, and the server answers
+:  waits
+|  block device
+:  it has no dirty pages
+:  waits if a write is pending
+|  image on a FUSE or cluster file system
+:  none; the exit waits for its writes
+:  waits if a write is pending
+|  the last two with _io='io\_uring'_, or with _io='native'_ and asynchronous teardown
+:  the storage answers, and has no write in flight
+:  waits
+
+A fence that waits has killed the guest. The request fails at its deadline, and the reason names the disk. _status_ fails too, and _on_ does not
+start the guest. *Restore the path, or switch the host off.* The fence then ends by itself, a _reboot_ restarts the guest, and the next request succeeds.
+
+A QEMU with an image on a file server, even a CD-ROM, cannot exit while that server is away. It counts as exited once none of its threads can run
+again. libvirt can restart the guest only when the server is back.
+
+The boot image on NFS 4 protects itself. Another QEMU cannot open it while the host's lease lasts, and afterwards the server refuses the host's
+writes. That needs a disk without _<shareable/>_, a _hard_ mount without _local\_lock=_, and the default of _nfs.recover\_lost\_locks_. *It does not
+hold for _cache='none'_ or _directsync_ with _io='threads'_, which is the default of _io=_.* The exit then drops the lock while the write is pending, and
+the client sends the write again without it. Such a fence waits, so use _io='native'_ with those cache modes. Do not copy a backup over the image while
+the old host is cut off, since *cp* ignores the lock.
+
+A network disk's server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection.
+
+With io_uring, the host cannot tell the fenced guest's requests from those of its other guests. If one of them writes to the same device
+without any pause, the fence waits for a pause.
+
+A QEMU can also hang in the kernel for another reason, and a fence waits for it. If libvirt no longer lists that process, the host
 cannot tell which domain it belongs to. Until the process has exited, the host therefore confirms no domain as absent, and fences
 that need its confirmation wait or fail. To find the process, request the _status_ of a domain that is stopped on that host, and
 read the journal there.
 
-A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
-remote libvirt or a driver other than QEMU, it deletes the image.
+_shared-storage.md_ says which kinds of storage have been tested.
 
 ## On a single host
 
@@ -348,6 +404,7 @@ Everything else is shared, and a failed request names the disk and the cause:
 - network storage: NFS, iSCSI, Ceph, DRBD, a SAN, and any FUSE file system
 - an image below an active autofs mount point, unless a local file system is mounted there
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
+- a device-mapper volume whose table was wiped, even if it is still mounted
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
 - an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit of systemd or a
   pool of libvirt lists it. Mount it, or remove the entry if it is obsolete.

@@ -16,15 +16,16 @@ save image, abort its outgoing migration, or keep its live definition for a rebo
 end a domain without libvirt, and read libvirt's files. It accepts definitions only from libvirt.
 The starts and the images of local QEMU domains are left to *fenced-gate*(8), which keeps the images.
 
-It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
-in that user's directory.
+It has _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
+in that user's directory. For its other privileges, see PENDING WRITES.
 
 It also tells a worker where the disks of a domain are, and which directories the host exports; see *fence-virt*(7). It takes the
-paths from libvirt's files and the export tables, follows their symbolic links, and opens no image. No path is followed on a network file
+paths from libvirt's files and the export tables, and follows their symbolic links. No path is followed on a network file
 system. If a local one does not answer within two seconds, the disks count as shared.
 
 If the socket is masked, all power actions fail. _list_ works, and so does _status_, except for a stopped domain while the hook is
-inactive, if the workers cannot see its images, or with libvirt 10 or later, whose _qemu.conf_ may declare them shared.
+inactive, if the workers cannot see its images, if its writes are not yet known to have ended, or with libvirt 10 or later, whose _qemu.conf_ may declare
+the images shared.
 
 # SUPPORTED HYPERVISORS
 
@@ -128,7 +129,24 @@ A fence neither ends nor waits for:
 
 The full ten seconds pass, and no domain is ended without libvirt, if libvirt runs in another PID namespace, or if you withdraw _CAP_KILL_ by an empty
 _CapabilityBoundingSet=_ in _fence-virt-change@.service_. A process in uninterruptible sleep survives SIGKILL until it wakes
-up, and is not reported as off before.
+up, and is not reported as off before, unless it has an image on a file server; see "Pending writes" in *fence-virt*(7).
+
+# PENDING WRITES
+
+"Pending writes" in *fence-virt*(7) says what ends the writes to each kind of disk. The hook records a domain's disks in
+_/run/fence-virt-helpers_ when it starts and stops. After the exit, fenced-change observes each disk in a child process, and takes it out
+of the record when its writes have ended. The hook has that done at once, for every domain of the host, so a domain that stopped while its storage
+worked stays off when the storage fails. If the hook is not active, the disks of a stopped domain's definition are observed for each request.
+
+fenced-change writes no data of its own to a disk. It needs:
+
+- read access to block devices and images, to wait for their dirty pages and to read a sector.
+- _CAP_SETUID_ and _CAP_SETGID_, to open an image as QEMU's user if the file server squashes root.
+- _CAP_NET_ADMIN_ in the host's network namespace, to abort a TCP connection. It aborts only one that no process has open, that has data for the
+  disk's server, and whose last two retransmissions got no answer. It logs each. iSCSI, Ceph and GlusterFS refer QEMU to other servers, so
+  for those, and for a name that cannot be resolved, the port decides. Without _CONFIG_INET_DIAG_DESTROY_, the fence waits until the
+  kernel gives the connection up, after about two minutes.
+- outgoing TCP, to see whether a server that has stalled serves a new connection. It sends no data.
 
 # REBOOT
 

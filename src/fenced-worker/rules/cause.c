@@ -12,7 +12,7 @@
 
 #define CHECK_OTHERS "Check that it runs on no other host"
 #define RESTORE_PATH "Restore the path to that storage, or switch this host off"
-#define MAY_WRITE    "Process $p has not exited, and a write may still reach the disk $d. " RESTORE_PATH
+#define MAY_WRITE    "Process $p has not exited, and a write may still reach its disk $d. " RESTORE_PATH
 #define START_HERE   "If it is not, start it here with virsh"
 
 /* A dollar sign and a letter stand for a member of CauseDetails; see detail(). */
