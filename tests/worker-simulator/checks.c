@@ -20,12 +20,25 @@ static bool has_usable_image(const World *w) {
         return w->domain.image == IMAGE_COMPLETE && !(w->domain.image_is_noted && w->records.hook_is_active);
 }
 
+/* A write excuses only the failure that names it. */
+static unsigned other_faults(const World *w) {
+        return w->faults & ~(unsigned) FAULT_WRITE;
+}
+
+static bool has_other_faults(const World *w) {
+        return w->n_faults > (w->faults & FAULT_WRITE ? 1 : 0);
+}
+
+static bool blames_writes(Cause cause) {
+        return cause == CAUSE_WRITES_PENDING || cause == CAUSE_WRITES_UNKNOWN;
+}
+
 /* Whether a fence must succeed, as far as this moment is concerned. */
 static bool is_provable(const World *w) {
         static const unsigned silences = FAULT_BUSY | FAULT_FROZEN | FAULT_RESTART,
                               stuck = FAULT_STUCK_HELPER | FAULT_STUCK_QEMU | FAULT_DESTROY;
         const Domain *d = &w->domain;
-        unsigned faults = w->faults & ~(unsigned) FAULT_LOG_ROTATED;
+        unsigned faults = other_faults(w) & ~(unsigned) FAULT_LOG_ROTATED;
 
         if (w->lives_there || phase_is_in(d->phase) || w->faults & stuck || w->files.is_split)
                 return false;
@@ -54,7 +67,7 @@ static bool is_provable(const World *w) {
         if (w->worker.n_long_waits > 0 &&
                 (d->phase != PHASE_NONE || d->stop != STOP_NONE || d->call != CALL_NONE))
                 return false;
-        if (w->faults == 0)
+        if (other_faults(w) == 0)
                 return true;
         if (faults & (faults - 1) || (d->phase != PHASE_NONE && d->phase != PHASE_SNAPSHOT) ||
                 d->image != IMAGE_ABSENT)
@@ -72,6 +85,16 @@ static bool is_provable(const World *w) {
                (is_plain || d->state == STATE_SHUTDOWN || d->state == STATE_OFF);
 }
 
+static bool would_be_true(const World *w) {
+        if (has_processes(w))
+                return false;
+        if (w->worker.question == QUESTION_STATUS)
+                return !w->lives_there;
+        if (w->worker.question == QUESTION_ABSENCE)
+                return !has_usable_image(w) && !is_restoring(w);
+        return w->worker.question == QUESTION_START;
+}
+
 void check_move(Run *run) {
         World *w = &run->world;
         Truth *truth = &w->truth;
@@ -79,23 +102,23 @@ void check_move(Run *run) {
         if (w->worker.question == QUESTION_OFF)
                 truth->is_excused =
                         truth->is_excused || run->scenario->checks_only_safety || !is_provable(w);
-        else if (w->worker.question == QUESTION_STATUS)
-                truth->was_off = truth->was_off || (!has_processes(w) && !w->lives_there);
-        else if (w->worker.question == QUESTION_ABSENCE)
-                truth->was_absent =
-                        truth->was_absent || (!has_processes(w) && !has_usable_image(w) && !is_restoring(w));
+        truth->was_true = truth->was_true || would_be_true(w);
+        truth->has_drained = truth->has_drained || (truth->was_true && !w->domain.has_write);
 }
 
 /* A domain that was not running when the kill was to begin proves nothing about other hosts. */
 static bool may_fail(const World *w, const KillStep *step) {
         if (w->truth.is_excused || step->kind == STEP_FAIL_UNDEFINED)
                 return true;
+        if (blames_writes(step->cause))
+                return w->worker.facts.observed & 1U << SOURCE_WRITES &&
+                       w->worker.facts.writes != WRITES_ENDED;
         if (step->cause == CAUSE_SHARED || step->cause == CAUSE_LATER_INSTANCE)
                 return w->sharing != SHARING_LOCAL;
         /* Only libvirt can deal with an image after an end that was not a quiet kill. */
         if (step->cause == CAUSE_IMAGE_REMAINS ||
                 (step->progress.stage == KILL_CLEARING && step->kind == STEP_FAIL))
-                return w->n_faults > 0;
+                return has_other_faults(w);
         /* It has ended without us after a migration had begun, or during a restore, which the log does not tell from a migration. */
         bool was_restoring = w->files.log.is_incoming && w->records.accounted != w->files.log.start;
         return step->kind == STEP_FAIL_ELSEWHERE &&
@@ -119,6 +142,8 @@ void check_step(Run *run, const KillStep *step) {
                 return;
         require(run, truth->here_is_later || !has_processes(w),
                 "false \"off\": a process of the guest is left");
+        require(run, truth->write_is_later || !w->domain.has_write,
+                "false \"off\": a write of the guest can still arrive");
         require(run, truth->there_is_later || !w->lives_there,
                 "false \"off\": the guest lives on the second host");
         require(run, truth->here_is_later || !is_restoring(w), "false \"off\": the guest is being restored");
@@ -132,13 +157,16 @@ void check_answer(Run *run) {
 
         if (run->answer.standing != STANDING_OFF)
                 return;
-        require(run, w->worker.question != QUESTION_STATUS || w->truth.was_off, "false \"off\" in a status");
-        require(run, w->worker.question != QUESTION_ABSENCE || w->truth.was_absent, "a false absence proof");
+        require(run, w->worker.question != QUESTION_STATUS || w->truth.was_true,
+                "false \"off\" in a status");
+        require(run, w->worker.question != QUESTION_ABSENCE || w->truth.was_true, "a false absence proof");
+        require(run, !w->truth.was_true || w->truth.has_drained,
+                "a confirmation while a write can still arrive");
 }
 
 /* Only what the worker has caused happens meanwhile. */
 static Run ask(Run *run, Question question) {
-        static const char *const names[] = { "", "off", "status", "absence", "list", "prediction" };
+        static const char *const names[] = { "", "off", "status", "absence", "on", "list", "prediction" };
         Run copy = *run;
 
         if (run->trace)
@@ -159,6 +187,35 @@ static Run ask(Run *run, Question question) {
 /* The marker of an earlier departure makes the kill of a paused domain doubt any migration in the log. */
 static bool is_marked_as_departed(const World *w) {
         return w->records.has_departed && w->files.log.migration > 0;
+}
+
+/* A save after a failed migration leaves the marker too. The prediction misses that the kill of its restore then looks like a departure. */
+static bool is_marked_while_restoring(const World *w) {
+        return w->files.away > 0 && w->domain.phase == PHASE_START_LAUNCHED && w->domain.is_incoming;
+}
+
+/* A kill that has failed for a write is not in the intent log, so its retry has only the hook's markers. */
+static bool retry_needs_intent(const Run *run) {
+        const World *w = &run->world;
+
+        return run->scenario->is_transient || w->sharing == SHARING_COROSYNC ||
+               (w->sharing == SHARING_DISKS && phase_is_start(w->domain.phase));
+}
+
+/* If only a write has made a fence fail, the next one after its end succeeds. */
+static void check_retry(Run *run, Run fence) {
+        Run undelayed = *run;
+
+        undelayed.world.faults = undelayed.world.n_faults = 0;
+        undelayed.world.domain.has_write = false;
+        if (has_other_faults(&run->world) || retry_needs_intent(run) ||
+                ask(&undelayed, QUESTION_OFF).answer.standing != STANDING_OFF)
+                return;
+        while (move_make_any(&fence, MOVE_CAUSED) || move_make_any(&fence, MOVE_DUE))
+                ;
+        fence.world.faults = fence.world.n_faults = 0;
+        require(run, ask(&fence, QUESTION_OFF).answer.standing == STANDING_OFF,
+                "the writes have ended, but the next off fails");
 }
 
 static void compare_answers(Run *run) {
@@ -183,10 +240,20 @@ static void compare_answers(Run *run) {
         if (w->domain.qemu == QEMU_ALIVE && w->domain.call == CALL_NONE) {
                 require(run, !has_obstacle || !is_fenced, "an obstacle is predicted, but off succeeds");
                 require(run,
-                        has_obstacle || is_fenced || w->n_faults > 0 || run->scenario->site.has_peers ||
-                                w->domain.is_aborted || is_marked_as_departed(w),
+                        has_obstacle || is_fenced || has_other_faults(w) ||
+                                blames_writes(fence.answer.cause) || run->scenario->site.has_peers ||
+                                w->domain.is_aborted || is_marked_as_departed(w) ||
+                                is_marked_while_restoring(w),
                         "no obstacle is predicted, but off fails");
         }
+        if (w->domain.has_write) {
+                bool may_start = ask(run, QUESTION_START).answer.standing == STANDING_OFF;
+
+                require(run, status.standing != STANDING_OFF && !is_absent && !is_fenced && !may_start,
+                        "a confirmation while a write can still arrive");
+        }
+        if (blames_writes(fence.answer.cause) && !run->violation)
+                check_retry(run, fence);
         if (is_fenced && !run->violation && fence.world.daemon != DAEMON_SERVING)
                 require(run, ask(&fence, QUESTION_STATUS).answer.standing != STANDING_RUNNING,
                         "off succeeds, but status then says running");

@@ -116,6 +116,19 @@ static bool release_processes(Run *run) {
         return true;
 }
 
+/* A domain that begins as destroyed has left its write already. */
+static bool delay_storage(Run *run) {
+        if (!from_the_beginning(run) || run->scenario->has_no_devices)
+                return false;
+        run->world.domain.has_write = run->world.domain.state == STATE_OFF;
+        return true;
+}
+
+static bool end_write(Run *run) {
+        run->world.truth.write_is_later = false;
+        return TAKE(run->world.domain.has_write, false);
+}
+
 const Move fault_moves[] = {
         { MOVE_FAULT, become_busy, "libvirtd has no thread for us", FAULT_BUSY },
         { MOVE_FAULT, freeze, "libvirtd hangs", FAULT_FROZEN },
@@ -132,8 +145,10 @@ const Move fault_moves[] = {
         { MOVE_FAULT, from_the_beginning, "QEMU will be stuck in its exit, so that a destroy fails",
                 FAULT_DESTROY },
         { MOVE_FAULT, from_the_beginning, "QEMU's monitor is too slow for us", FAULT_MONITOR },
+        { MOVE_FAULT, delay_storage, "the storage is slow, so that a write outlives QEMU", FAULT_WRITE },
         { MOVE_DUE, serve_again, "libvirtd answers again" },
         { MOVE_DUE, release_processes, "a stuck process exits" },
+        { MOVE_DUE, end_write, "the write ends" },
         { MOVE_POSSIBLE, activate_hook, "libvirt calls the hook again" },
         {},
 };

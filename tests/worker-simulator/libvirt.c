@@ -82,6 +82,13 @@ void libvirt_launch(World *w, Phase phase) {
         libvirt_set(w, STATE_PAUSED_STARTING, phase);
 }
 
+static void leave_write(World *w) {
+        Domain *d = &w->domain;
+
+        w->truth.write_is_later = w->truth.here_is_later && (w->truth.write_is_later || !d->has_write);
+        d->has_write = true;
+}
+
 void qemu_end(World *w, bool by_sigterm) {
         Domain *d = &w->domain;
 
@@ -89,6 +96,8 @@ void qemu_end(World *w, bool by_sigterm) {
                 return;
         d->qemu = w->faults & (FAULT_STUCK_QEMU | FAULT_DESTROY) ? QEMU_STUCK : QEMU_ABSENT;
         d->has_helper = w->faults & FAULT_STUCK_HELPER;
+        if (w->faults & FAULT_WRITE && d->stop < STOP_SAVED)
+                leave_write(w);
         d->was_terminated = by_sigterm && w->daemon != DAEMON_DOWN;
         if (by_sigterm && log_is_writable(w))
                 w->files.log.has_signal = true;

@@ -58,7 +58,7 @@ size_t moves_list(const Run *run, uint8_t ret[static MOVES_MAX]) {
 static void forget_past(Run *run) {
         static const unsigned lasting = FAULT_STATUS_STALE | FAULT_STATUS_UNREADABLE | FAULT_LOG_STALE |
                                         FAULT_LOG_UNREADABLE | FAULT_STUCK_HELPER | FAULT_STUCK_QEMU |
-                                        FAULT_DESTROY | FAULT_MONITOR;
+                                        FAULT_DESTROY | FAULT_MONITOR | FAULT_WRITE;
         World *w = &run->world;
 
         if (w->n_faults < run->scenario->n_faults)
@@ -79,7 +79,7 @@ bool move_make(Run *run, uint8_t move) {
         w->n_operations += row->kind == MOVE_OPERATION;
         w->n_faults += row->kind == MOVE_FAULT;
         w->n_requests += row->kind == MOVE_REQUEST;
-        w->faults |= (uint16_t) row->fault;
+        w->faults |= row->fault;
         check_move(run);
         forget_past(run);
         return true;

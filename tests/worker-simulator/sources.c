@@ -202,6 +202,9 @@ bool source_observe(Run *run, Source source) {
         case SOURCE_STORAGE:
                 facts->has_local_storage = w->sharing == SHARING_LOCAL;
                 break;
+        case SOURCE_WRITES:
+                facts->writes = w->domain.has_write ? WRITES_PENDING : WRITES_ENDED;
+                break;
         default:
                 if (w->worker.is_connected)
                         ask_libvirt(run, source, facts);

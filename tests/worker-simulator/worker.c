@@ -219,6 +219,8 @@ static Knowledge answer(Evaluation *e, Question question) {
                 return domain_assess(e, PURPOSE_STATUS);
         if (question == QUESTION_LIST)
                 return (Knowledge){ domain_is_listed_as_running(e) ? STANDING_RUNNING : STANDING_STOPPED };
+        if (question == QUESTION_START)
+                return domain_assess_start(e, false).knowledge;
         Cause cause =
                 question == QUESTION_ABSENCE ? domain_absence(e, (AbsenceQuestion){}) : kill_predict(e);
         return (Knowledge){ cause == CAUSE_NONE ? STANDING_OFF : STANDING_UNKNOWN, cause };
@@ -266,13 +268,16 @@ static void decide_all(Run *run) {
 static bool observe(Run *run, unsigned choice) {
         World *w = &run->world;
         Source source = w->worker.missing;
+        bool misses_write = source == SOURCE_WRITES && w->domain.has_write && choice == 1;
 
         if (source_needs_sharing(w, source))
                 w->sharing = (uint8_t) (SHARING_LOCAL + choice);
-        else if (choice > 0)
+        else if (choice > 0 && !misses_write)
                 return false;
         if (!source_observe(run, source))
                 return false;
+        if (misses_write)
+                w->worker.facts.writes = WRITES_UNKNOWN;
         if (run->trace)
                 (void) fprintf(run->trace, "    the worker observes: %s\n", source_to_string(source));
         return true;
@@ -335,6 +340,11 @@ static bool request_absence(Run *run) {
         return request(run, QUESTION_ABSENCE);
 }
 
+/* Only what the start makes of the writes is checked here. tests/start-simulator has the rest. */
+static bool request_start(Run *run) {
+        return run->world.faults & FAULT_WRITE && request(run, QUESTION_START);
+}
+
 const Move worker_moves[] = {
         { MOVE_WORKER, move_first_way },
         { MOVE_WORKER, move_second_way },
@@ -343,5 +353,6 @@ const Move worker_moves[] = {
         { MOVE_REQUEST, request_off, "request: off" },
         { MOVE_REQUEST, request_status, "request: status" },
         { MOVE_REQUEST, request_absence, "request: absence" },
+        { MOVE_REQUEST, request_start, "request: on" },
         {},
 };

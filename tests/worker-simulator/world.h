@@ -11,6 +11,8 @@
  *     disks, while libvirt reports it as shut off here, and either through corosync or after EndedHereSec=.
  *   - A QEMU that is launched during one decision of the worker begins no job before that decision ends.
  *   - SOURCE_EXIT covers all processes of the domain, except those of a live successor of the target.
+ *   - SOURCE_WRITES covers all instances that have ended here. Its wait is the time before the observation, and a write may outlast that.
+ *   - A save or a migration completes the guest's writes.
  *   - STEP_RECORD_END records nothing unless the last instance is the target.
  *
  * It leaves out these cases, in which the rules can give a false "off":
@@ -118,6 +120,7 @@ typedef enum Fault {
         FAULT_MONITOR = 1 << 13,
         FAULT_CLIENT = 1 << 14,
         FAULT_FINISH = 1 << 15,
+        FAULT_WRITE = 1 << 16,
         _FAULT_MAX,
 } Fault;
 
@@ -151,6 +154,7 @@ typedef struct Records {
 typedef struct Domain {
         uint8_t state, phase, stop, qemu, pid, image, call;
         bool has_helper, is_incoming, has_pid_file, is_complete;
+        bool has_write; /* of an instance that has ended, and it can still reach a shared disk */
         bool has_no_devices; /* then its status never looks complete */
         bool is_live, is_aborted, was_running; /* of the job */
         bool was_terminated; /* QEMU has announced its exit, and libvirt has yet to read that */
@@ -163,6 +167,7 @@ typedef enum Question {
         QUESTION_OFF,
         QUESTION_STATUS,
         QUESTION_ABSENCE,
+        QUESTION_START,
         QUESTION_LIST,
         QUESTION_PREDICTION
 } Question;
@@ -186,9 +191,11 @@ typedef struct Worker {
 /* What only the checks know. All of it refers to the current request. */
 typedef struct Truth {
         bool here_is_later, there_is_later, image_is_later; /* it stems from a boot after the request */
-        bool process_is_later;
+        bool process_is_later, write_is_later;
         bool is_young; /* QEMU was launched since the first observation of the current decision */
-        bool was_off, was_absent, is_excused;
+        bool was_true; /* a confirmation, at some moment and apart from the writes */
+        bool has_drained; /* no write was left, at that moment or a later one */
+        bool is_excused;
 } Truth;
 
 /* Compared and hashed as bytes. */
@@ -200,7 +207,7 @@ typedef struct World {
         Truth truth;
         bool lives_there; /* the second host has all memory of the guest */
         uint8_t daemon, sharing, time, n_operations, n_faults, n_requests;
-        uint16_t faults; /* that have occurred */
+        uint32_t faults; /* that have occurred */
 } World;
 
 typedef enum Beginning {
@@ -272,7 +279,7 @@ typedef struct Move { /* NOLINT(clang-analyzer-optin.performance.Padding): order
 } Move;
 
 /* moves.c */
-enum { MOVES_MAX = 64 };
+enum { MOVES_MAX = 72 };
 void run_begin(Run *run);
 /* Returns the number of moves that the scenario still allows. They may be impossible nevertheless. */
 size_t moves_list(const Run *run, uint8_t ret[static MOVES_MAX]);
