@@ -69,7 +69,7 @@ Test(rules, off_needs_the_exit_of_every_process) {
         expect(RULE_KILL,
                 "method=pidfd observed=exit exit=running outcome=exited granted=yes stage=after-destroy was=running -> fail not-exited");
         expect(RULE_KILL,
-                "method=pidfd observed=exit exit=none outcome=exited granted=yes stage=after-destroy was=running -> record-end");
+                "method=pidfd observed=exit,writes exit=none writes=ended outcome=exited granted=yes stage=after-destroy was=running -> record-end");
         expect(RULE_KILL,
                 "method=pidfd observed=exit exit=running outcome=done granted=yes stage=after-signal -> fail not-exited");
         expect(RULE_KILL,
@@ -78,6 +78,91 @@ Test(rules, off_needs_the_exit_of_every_process) {
                 "method=pidfd observed=libvirt,processes lookup=found condition=shut-off processes=running -> running leftover");
         expect(RULE_ABSENCE,
                 "method=pidfd observed=libvirt,image,processes,markers lookup=found condition=shut-off image=no processes=running hook=yes -> no leftover");
+}
+
+/* WRITES_UNKNOWN is zero, and so has no word in a line. */
+static void expect_wait_for_writes(Rule rule, const char *before, const char *after, const char *word) {
+        char text[RULES_LINE_SIZE];
+
+        (void) snprintf(text, sizeof(text), "method=pidfd %s writes=pending%s -> %s writes-pending", before,
+                after, word);
+        expect(rule, text);
+        (void) snprintf(text, sizeof(text), "method=pidfd %s%s -> %s writes-unknown", before, after, word);
+        expect(rule, text);
+}
+
+Test(rules, a_kill_records_the_exit_and_then_needs_the_end_of_the_writes) {
+        expect(RULE_KILL,
+                "method=pidfd observed=exit exit=none outcome=done granted=yes stage=after-signal -> record-end");
+        expect_wait_for_writes(RULE_KILL, "observed=pid-file,markers,writes emulator=exited hook=yes",
+                " outcome=done granted=yes stage=after-note finding=terminated proof=signal", "fail");
+        expect(RULE_KILL,
+                "method=pidfd observed=pid-file,markers,writes emulator=exited hook=yes writes=ended outcome=done granted=yes stage=after-note finding=terminated proof=signal -> succeed");
+}
+
+Test(rules, no_answer_confirms_a_stopped_domain_before_the_end_of_its_writes) {
+        static const char *const stopped[] = {
+                "observed=libvirt,image,processes,markers,writes lookup=found condition=shut-off image=no processes=none hook=yes",
+                "observed=libvirt,daemon,definition,status,image-file,pid-file,processes,markers,starts,writes daemon=no definition=found status=no image-file=no processes=none hook=yes start=no",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(stopped); i++) {
+                expect_wait_for_writes(RULE_KILL, stopped[i], " stage=examining", "fail");
+                expect_wait_for_writes(RULE_STATUS, stopped[i], "", "unknown");
+                expect_wait_for_writes(RULE_ON, stopped[i], "", "unknown");
+                expect_wait_for_writes(RULE_ABSENCE, stopped[i], "", "no");
+        }
+}
+
+Test(rules, an_undefined_domain_is_absent_only_after_the_end_of_its_writes) {
+        expect_wait_for_writes(
+                RULE_ABSENCE, "observed=libvirt,processes,writes lookup=not-found processes=none", "", "no");
+        expect_wait_for_writes(RULE_ABSENCE,
+                "observed=libvirt,daemon,definition,status,processes,starts,writes daemon=no definition=not-found status=no processes=none start=no",
+                "", "no");
+}
+
+Test(rules, a_later_instance_does_not_end_the_writes_of_the_requested_one) {
+        expect_wait_for_writes(RULE_KILL,
+                "observed=libvirt,status,pid-file,markers,writes lookup=found condition=running status=yes activity=quiet status-job=other emulator=booted later=yes",
+                " stage=confirming finding=superseded proof=no-process", "fail");
+}
+
+Test(rules, the_writes_of_a_remote_hypervisor_are_not_observed) {
+        const Site site = { PROOF_BY_STATE };
+        Evaluation e = { &site, &(Facts){} };
+
+        cr_expect_eq(domain_write_obstacle(&e), CAUSE_NONE);
+        cr_expect_eq(e.missing, SOURCE_NONE);
+}
+
+Test(rules, a_pending_write_is_reported_with_its_disks_and_the_way_out) {
+        static const Cause causes[] = { CAUSE_WRITES_PENDING, CAUSE_NOT_EXITED, CAUSE_EXITING };
+        char disks[CAUSE_DISKS_SIZE] = "", text[CAUSE_TEXT_SIZE];
+
+        memset(disks, 'd', sizeof(disks) - 1);
+        for (size_t i = 0; i < ELEMENTSOF(causes); i++) {
+                cause_describe(causes[i], &(CauseDetails){ .disks = disks, .pid = 4194304 }, text);
+                cr_expect(strstr(text, disks) && strstr(text, "Restore the path") &&
+                                  strstr(text, "switch this host off"),
+                        "%s", text);
+                cr_expect_lt(strlen(text), 256, "a reply would cut off: %s", text);
+        }
+}
+
+Test(rules, a_process_without_shared_disks_is_reported_without_storage) {
+        char text[CAUSE_TEXT_SIZE];
+
+        cause_describe(CAUSE_NOT_EXITED, &(CauseDetails){ .disks = "", .pid = 7 }, text);
+        cr_expect_str_eq(text, "QEMU process 7 still exists after the domain was stopped");
+}
+
+Test(rules, writes_that_cannot_be_observed_are_reported_with_the_error) {
+        char text[CAUSE_TEXT_SIZE];
+
+        cause_describe(CAUSE_WRITES_UNKNOWN,
+                &(CauseDetails){ .disks = "vdb (/dev/sde)", .error = "no helper" }, text);
+        cr_expect_str_eq(text, "The guest has stopped, but its writes may not have ended: no helper");
 }
 
 Test(rules, a_domain_is_already_on_only_with_a_process) {
@@ -93,34 +178,34 @@ Test(rules, a_domain_is_already_on_only_with_a_process) {
 
 Test(rules, on_leaves_the_wait_for_a_cleanup_to_the_start) {
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers,storage lookup=found condition=running persistent=yes status=yes activity=quiet log=here emulator=exited processes=none local=yes -> disks");
+                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers,storage,writes lookup=found condition=running persistent=yes status=yes activity=quiet log=here emulator=exited processes=none local=yes writes=ended -> disks");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,persistence,definition,status,log,pid-file,processes,markers,starts,storage persistent=yes definition=found status=yes activity=quiet log=here emulator=exited processes=none start=no local=yes -> disks");
+                "method=pidfd observed=libvirt,persistence,definition,status,log,pid-file,processes,markers,starts,storage,writes persistent=yes definition=found status=yes activity=quiet log=here emulator=exited processes=none start=no local=yes writes=ended -> disks");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers lookup=found condition=running persistent=yes status=yes activity=quiet log=departed emulator=exited processes=none -> elsewhere departed");
+                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers,writes lookup=found condition=running persistent=yes status=yes activity=quiet log=departed emulator=exited processes=none writes=ended -> elsewhere departed");
         /* The saved definition is that of an earlier instance. */
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,persistence,status,pid-file,processes,intent lookup=found condition=running persistent=no status=yes activity=quiet emulator=exited processes=none -> undefined undefined");
+                "method=pidfd observed=libvirt,persistence,status,pid-file,processes,intent,writes lookup=found condition=running persistent=no status=yes activity=quiet emulator=exited processes=none writes=ended -> undefined undefined");
 }
 
 Test(rules, only_a_shared_guest_depends_on_only_host) {
         expect(RULE_ON,
-                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none -> only-host");
+                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=here processes=none writes=ended -> only-host");
         expect(RULE_ON,
-                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none local=yes -> disks");
+                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=here processes=none local=yes writes=ended -> disks");
 }
 
 Test(rules, the_log_shows_a_departure_that_the_hook_has_missed) {
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers lookup=found condition=shut-off log=departed processes=none -> elsewhere departed");
+                "method=pidfd observed=libvirt,log,processes,markers,writes lookup=found condition=shut-off log=departed processes=none writes=ended -> elsewhere departed");
         expect(RULE_KILL,
-                "method=pidfd observed=libvirt,log,processes,markers lookup=found condition=shut-off log=migration processes=none stage=examining -> fail-elsewhere unwatched-migration");
+                "method=pidfd observed=libvirt,log,processes,markers,writes lookup=found condition=shut-off log=migration processes=none writes=ended stage=examining -> fail-elsewhere unwatched-migration");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off processes=none local=yes -> elsewhere log-unknown");
+                "method=pidfd observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off processes=none local=yes writes=ended -> elsewhere log-unknown");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none local=yes -> off");
+                "method=pidfd observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=here processes=none local=yes writes=ended -> off");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=migration log-accounted=yes processes=none local=yes -> off");
+                "method=pidfd observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=migration log-accounted=yes processes=none local=yes writes=ended -> off");
 }
 
 Test(rules, a_quiet_domain_needs_no_libvirt) {
@@ -178,9 +263,9 @@ Test(rules, only_an_early_abort_explains_a_resumed_migration) {
 
 Test(rules, off_status_and_list_agree_on_a_transient_domain_that_we_have_killed) {
         expect(RULE_KILL,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none marker=stopped-here intent=local-kill stage=examining -> succeed");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=here processes=none marker=stopped-here intent=local-kill writes=ended stage=examining -> succeed");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none marker=stopped-here intent=local-kill -> off own-kill");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=here processes=none marker=stopped-here intent=local-kill writes=ended -> off own-kill");
         expect(RULE_KILL,
                 "method=pidfd observed=libvirt,intent lookup=not-found stage=examining -> fail-undefined undefined");
         expect(RULE_LIST, "method=pidfd observed=libvirt,status status=no -> stopped");
@@ -188,11 +273,11 @@ Test(rules, off_status_and_list_agree_on_a_transient_domain_that_we_have_killed)
 
 Test(rules, an_earlier_kill_does_not_cover_a_domain_that_had_the_name_since_and_has_left) {
         expect(RULE_KILL,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill stage=examining -> fail-undefined undefined");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill writes=ended stage=examining -> fail-undefined undefined");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill -> elsewhere killed-shared");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill writes=ended -> elsewhere killed-shared");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here hook=yes intent=local-kill -> elsewhere killed-shared");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found processes=none marker=stopped-here hook=yes intent=local-kill writes=ended -> elsewhere killed-shared");
 }
 
 Test(rules, only_a_silent_libvirt_is_blamed) {
@@ -242,28 +327,28 @@ Test(rules, a_mistyped_line_is_rejected) {
 
 Test(rules, a_single_host_switches_a_shared_guest_on_only_after_its_own_kill) {
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,intent,storage lookup=found condition=shut-off log=here processes=none last-instance=killed -> kill");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,storage,writes lookup=found condition=shut-off log=here processes=none last-instance=killed writes=ended -> kill");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,intent,storage lookup=found condition=shut-off log=here processes=none -> elsewhere shared");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,storage,writes lookup=found condition=shut-off log=here processes=none writes=ended -> elsewhere shared");
         expect(RULE_ON,
-                "method=pidfd peers=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none -> elsewhere shared");
+                "method=pidfd peers=yes observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=here processes=none writes=ended -> elsewhere shared");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers lookup=found condition=shut-off log=departed processes=none last-instance=killed -> elsewhere departed");
+                "method=pidfd observed=libvirt,log,processes,markers,writes lookup=found condition=shut-off log=departed processes=none last-instance=killed writes=ended -> elsewhere departed");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none local=yes -> disks");
+                "method=pidfd observed=libvirt,log,processes,markers,storage,writes lookup=found condition=shut-off log=here processes=none local=yes writes=ended -> disks");
 }
 
 Test(rules, on_creates_a_transient_guest_that_we_have_killed) {
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept-local -> disks");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=here processes=none last-instance=kept-local writes=ended -> disks");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept -> kill");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=here processes=none last-instance=kept writes=ended -> kill");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed processes=none last-instance=kept-local -> undefined undefined");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=departed processes=none last-instance=kept-local writes=ended -> undefined undefined");
         expect(RULE_ON,
                 "method=pidfd observed=libvirt,intent lookup=not-found last-instance=killed -> undefined undefined");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept-local -> elsewhere killed-shared");
+                "method=pidfd observed=libvirt,log,processes,markers,intent,writes lookup=not-found log=here processes=none last-instance=kept-local writes=ended -> elsewhere killed-shared");
 }
 
 Test(rules, only_a_restart_that_outlasts_its_request_may_follow_the_reply) {
