@@ -47,6 +47,10 @@ Test(storage, a_volume_on_the_disks_of_the_root_file_system_is_local) {
         check("root-disks");
 }
 
+Test(storage, a_mounted_device_mapper_volume_whose_table_was_wiped_is_not_local) {
+        check("wiped");
+}
+
 Test(storage, a_file_in_an_exported_directory_is_shared) {
         check("exports");
 }
