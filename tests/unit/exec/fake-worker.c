@@ -11,6 +11,7 @@
  *   waiting  (UUID ends in 8) ACT waits for "go" before it requests the grant
  *   mortal   (UUID ends in 7) the first worker that acts on it dies after the grant
  *   (UUID ends in 6) the first worker that acts on it dies before it requests the grant
+ *   (UUID ends in d) like slow, but says that it waits for the disk vdb
  *   vnetN is a port of vmN with a filter, tapN one without; vm3 has the MAC address of fake-kernel.c
  *   crashed  (UUID ends in c) has just stopped */
 
@@ -162,7 +163,13 @@ static void act(const WorkerJob *j) {
                 (void) raise(SIGKILL);
         if (!ask(j, WORKER_EVENT_READY))
                 exit(1);
-        if (last == '9')
+        if (last == 'd') {
+                WorkerEvent waiting = event_for(j, WORKER_EVENT_WAITING, WORKER_FAILED);
+
+                (void) snprintf(waiting.message, sizeof(waiting.message), "A write may still reach vdb");
+                send_event(&waiting);
+        }
+        if (last == '9' || last == 'd')
                 wait_for_go();
         if (last == '7' && !append_line("died", j))
                 (void) raise(SIGKILL);

@@ -16,6 +16,7 @@
 #define MORTAL  "00000000-0000-4000-8000-000000000007" /* its first worker dies after the grant */
 #define WAITING "00000000-0000-4000-8000-000000000008" /* does not request the grant before "go" exists */
 #define SLOW    "00000000-0000-4000-8000-000000000009" /* starts, but does not finish before "go" exists */
+#define WRITING "00000000-0000-4000-8000-00000000000d" /* the same, and says why */
 
 typedef struct Fixture {
         char directory[32];
@@ -237,6 +238,26 @@ Test(operation, once_started_is_finished_after_its_deadline) {
         touch_go(&f);
         loop_until(f.event, f.n_records == 1);
         cr_expect_eq(n_acts(&f), 1);
+        fixture_end(&f);
+}
+
+Test(operation, a_late_one_and_those_behind_it_fail_with_what_its_worker_waits_for) {
+        Fixture f;
+        Client a, b, c;
+
+        fixture_start(&f);
+        request(&f, 1, "", ACTION_OFF, WRITING, 2 * USEC_PER_SEC, &a);
+        loop_until(f.event, a.n);
+        cr_expect_eq(a.result.result, WORKER_UNFINISHED);
+        cr_expect_str_eq(a.result.message, "A write may still reach vdb");
+        request(&f, 2, "", ACTION_OFF, WRITING, 100 * USEC_PER_MSEC, &b);
+        loop_until(f.event, b.n);
+        cr_expect_eq(b.result.result, WORKER_FAILED);
+        cr_expect(strstr(b.result.message, "A write may still reach vdb"), "%s", b.result.message);
+        touch_go(&f);
+        ask(&f, 3, WRITING, &c);
+        loop_until(f.event, c.n);
+        cr_expect_eq(c.result.result, WORKER_OFF_PROVEN);
         fixture_end(&f);
 }
 
