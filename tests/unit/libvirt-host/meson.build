@@ -4,7 +4,9 @@ foreach name, dep : {
         'channel': channel_dep,
         'channels-conf': channel_dep,
         'daemon-uri': libvirt_host_dep,
+        'disk-record': writes_dep,
         'domain-files': change_dep,
+        'halted': libvirt_host_dep,
         'helper-search': change_dep,
         'hook-state': libvirt_host_dep,
         'hung-qemu': change_dep,
@@ -14,6 +16,7 @@ foreach name, dep : {
         'stop-rule': domain_files_dep,
         'timed-call': change_dep,
         'unit-name': channel_dep,
+        'write-rule': writes_dep,
 }
         test('libvirt-host-' + name,
                 executable('test-libvirt-host-' + name, 'test-' + name + '.c', dependencies: [dep, criterion], include_directories: unit_inc,

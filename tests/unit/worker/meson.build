@@ -2,6 +2,7 @@
 worker_headless = executable('headless', 'headless.c', dependencies: dependency('threads'))
 worker_tests = {
         'intent-file': [],
+        'disk-search': ['tree.c'],
         'domain-xml': [],
         'filters': [],
         'job': [],
@@ -23,7 +24,7 @@ foreach name, sources : worker_tests
                                  '-DHEADLESS_PROGRAM="@0@"'.format(worker_headless.full_path())],
                         dependencies: [worker_dep, criterion], include_directories: unit_inc,
                         link_args: ['-Wl,--no-gc-sections', name == 'intent-file' ? '-Wl,--wrap=clock_gettime' : []]),
-                depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name == 'storage' ? 'root' : 'unit',
+                depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name in ['disk-search', 'storage'] ? 'root' : 'unit',
                 timeout: 120, priority: name == 'worker' ? 1 : 0)
 endforeach
 test('worker-rules', executable('test-worker-rules', 'test-rules.c', 'rules-line.c', dependencies: [worker_rules_dep, criterion],
