@@ -231,8 +231,9 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	Let libvirt start such daemons, and keep the hook active.
 
 *Write out of sight*
-	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has taken a write, goes on answering, and executes
-	that write much later can overwrite the successor's data. The host also knows only the disks that libvirt knows. It does not wait for a disk in
+	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has acknowledged a write, and executes
+	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if that is still reachable,
+	and if the fence or the hook comes within a minute of QEMU's exit. The host also knows only the disks that libvirt knows. It does not wait for a disk in
 	_<qemu:commandline>_, nor for one that is passed as a descriptor under another path. If the hook is not active, it misses a disk that only the
 	live definition of a crashed guest had.
 

@@ -144,7 +144,7 @@ fenced-change writes no data of its own to a disk. It needs:
 - _CAP_SETUID_ and _CAP_SETGID_, to open an image as QEMU's user if the file server squashes root.
 - _CAP_NET_ADMIN_ in the host's network namespace, to abort a TCP connection. It aborts only one that no process has open, that has data for the
   disk's server, and whose last two retransmissions got no answer. It logs each. iSCSI, Ceph and GlusterFS refer QEMU to other servers, so
-  for those, and for a name that cannot be resolved, the port decides. Without _CONFIG_INET_DIAG_DESTROY_, the fence waits until the
+  for those, and for a server that is given by name, the port decides. Without _CONFIG_INET_DIAG_DESTROY_, the fence waits until the
   kernel gives the connection up, after about two minutes.
 - outgoing TCP, to see whether a server that has stalled serves a new connection. It sends no data.
 

@@ -6,6 +6,7 @@
 #include "basic/wait.h"
 #include "disks/mounts.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <sys/fsuid.h>
 #include <sys/sysmacros.h>
@@ -19,20 +20,6 @@ enum {
         SECTOR_SIZE_MAX = 4096,
         QEMU_WRITE_LOCK_BYTE = 101, /* QEMU locks it in each image that it may write */
 };
-
-/* A file server may take root for nobody. */
-static int open_disk(const RecordedDisk *disk, int flags) {
-        int fd = open_readonly(AT_FDCWD, disk->place, flags);
-
-        if (fd != -EACCES || disk->uid == 0)
-                return fd;
-        (void) setfsgid(disk->gid);
-        (void) setfsuid(disk->uid);
-        fd = open_readonly(AT_FDCWD, disk->place, flags);
-        (void) setfsuid(0);
-        (void) setfsgid(0);
-        return fd;
-}
 
 /* The counter is the last number in the file. Returns like a barrier. */
 static int await_zero(const char *path) {
@@ -61,14 +48,28 @@ static int await_no_write_in_flight(dev_t device) {
 
 /* Block devices */
 
-/* Such a device has failed its requests, or has been removed. */
+/* Such a device has failed its requests, or has been removed. DRBD refuses an open once it is secondary, which takes the last close. */
 static bool is_gone(int error) {
-        return error == -ENOENT || error == -ENXIO || error == -ENODEV || error == -ENOMEDIUM;
+        return error == -ENOENT || error == -ENXIO || error == -ENODEV || error == -ENOMEDIUM ||
+               error == -EMEDIUMTYPE;
+}
+
+/* By the kernel's name, unless the device has no node of that name. udev may have removed the recorded one, or given it to another device. */
+static int open_device(const RecordedDisk *disk, int flags) {
+        char path[PATH_MAX], link[PATH_MAX] = "";
+
+        (void) snprintf(
+                path, sizeof(path), "/sys/dev/block/%u:%u", major(disk->device), minor(disk->device));
+        if (readlink(path, link, sizeof(link) - 1) < 0)
+                return -errno;
+        (void) snprintf(path, sizeof(path), "/dev%s", strrchr(link, '/') ?: "");
+        int fd = open_readonly(AT_FDCWD, path, flags);
+        return fd == -ENOENT ? open_readonly(AT_FDCWD, disk->place, flags) : fd;
 }
 
 /* Unlike fsync(), this does not need the device if no page is dirty. The kernel does not try a page again whose write has failed. */
 int barrier_writeback(const RecordedDisk *disk) {
-        _cleanup_close_ int fd = open_disk(disk, 0);
+        _cleanup_close_ int fd = open_device(disk, 0);
 
         if (fd < 0)
                 return is_gone(fd) ? await_no_write_in_flight(disk->device) : fd;
@@ -82,7 +83,7 @@ int barrier_writeback(const RecordedDisk *disk) {
  * the queue moves. A write that changes its path is not in flight for a moment, so one pass may miss it. */
 int barrier_device_idle(const RecordedDisk *disk) {
         _Alignas(SECTOR_SIZE_MAX) char sector[SECTOR_SIZE_MAX];
-        _cleanup_close_ int fd = open_disk(disk, O_DIRECT);
+        _cleanup_close_ int fd = open_device(disk, O_DIRECT);
         int r = barrier_writeback(disk);
 
         if (fd < 0)
@@ -94,12 +95,43 @@ int barrier_device_idle(const RecordedDisk *disk) {
         return r;
 }
 
+int barrier_for_each_device(const RecordedDisk *disk, int (*barrier)(const RecordedDisk *disk)) {
+        _cleanup_(closedirp) DIR *dir = opendir("/sys/class/block");
+        RecordedDisk candidate = *disk;
+        int r = dir ? 1 : -errno;
+
+        for (const struct dirent *entry; r > 0 && (entry = readdir(dir));) {
+                struct stat st;
+
+                (void) snprintf(candidate.place, sizeof(candidate.place), "/dev/%s", entry->d_name);
+                if (stat(candidate.place, &st) < 0 || !S_ISBLK(st.st_mode))
+                        continue;
+                candidate.device = st.st_rdev;
+                r = barrier(&candidate);
+        }
+        return r;
+}
+
 /* Files */
+
+/* A file server may take root for nobody. */
+static int open_file(const RecordedDisk *disk) {
+        int fd = open_readonly(AT_FDCWD, disk->place, 0);
+
+        if (fd != -EACCES || disk->uid == 0)
+                return fd;
+        (void) setfsgid(disk->gid);
+        (void) setfsuid(disk->uid);
+        fd = open_readonly(AT_FDCWD, disk->place, 0);
+        (void) setfsuid(0);
+        (void) setfsgid(0);
+        return fd;
+}
 
 /* A request keeps QEMU's open file, and that keeps its lock. Other guests of a shareable disk have the same lock. */
 int barrier_file_idle(const RecordedDisk *disk) {
         struct flock lock = { .l_type = F_WRLCK, .l_start = QEMU_WRITE_LOCK_BYTE, .l_len = 1 };
-        _cleanup_close_ int fd = open_disk(disk, 0);
+        _cleanup_close_ int fd = open_file(disk);
         char path[64];
 
         if (fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) >= 0 && lock.l_type == F_UNLCK)
@@ -111,39 +143,58 @@ int barrier_file_idle(const RecordedDisk *disk) {
         return r == -ENOENT ? 1 : r;
 }
 
-static int find_mount_point(dev_t device, char ret[static PATH_MAX]) {
-        _cleanup_(mounts_done) Mounts mounts = {};
-        int r = mounts_read("", &mounts);
-
-        for (size_t i = 0; i < mounts.n; i++)
-                if (mount_device(&mounts.list[i]) == device &&
-                        mounts_find(&mounts, mounts.list[i].point) == &mounts.list[i]) {
-                        copy_string_sized(ret, PATH_MAX, mounts.list[i].point);
-                        return 1;
-                }
-        return r;
+static const Mount *find_visible_mount(const Mounts *mounts, dev_t device) {
+        for (const Mount *m = mounts->list; m < mounts->list + mounts->n; m++)
+                if (mount_device(m) == device && mounts_find(mounts, m->point) == m)
+                        return m;
+        return NULL;
 }
 
-/* After umount -l, the file system lasts as long as a request does. */
-static bool is_released(dev_t device) {
-        char path[64];
+static size_t count_file_systems(const Mounts *mounts, const char *type) {
+        size_t n = 0;
 
-        (void) snprintf(path, sizeof(path), "/sys/class/bdi/%u:%u", major(device), minor(device));
-        return !path_may_exist(path);
+        for (const Mount *m = mounts->list; m < mounts->list + mounts->n; m++)
+                n += streq(m->type, type) && find_visible_mount(mounts, mount_device(m)) == m;
+        return n;
+}
+
+static size_t count_backing_devices(const char *name) {
+        char pattern[64];
+        glob_t found = {};
+
+        (void) snprintf(pattern, sizeof(pattern), "/sys/class/bdi/%s", name);
+        (void) glob(pattern, GLOB_NOSORT, NULL, &found);
+        size_t n = found.gl_pathc;
+        globfree(&found);
+        return n;
+}
+
+/* After umount -l, a file system and its backing device last as long as a request does. Those of Ceph and SMB are merely numbered. */
+static bool is_released(const Mounts *mounts, dev_t device) {
+        char name[32];
+
+        (void) snprintf(name, sizeof(name), "%u:%u", major(device), minor(device));
+        return count_backing_devices(name) == 0 &&
+               count_backing_devices("ceph-*") <= count_file_systems(mounts, "ceph") &&
+               count_backing_devices("cifs-*") <=
+                       count_file_systems(mounts, "cifs") + count_file_systems(mounts, "smb3");
 }
 
 /* The clients of NFS, SMB and Ceph let a buffered read wait for all direct writes to the file. Past its end, the read transfers nothing. A write
  * that a soft mount has given up may still be in the connection, so the server must answer over that, too. */
 int barrier_file_synced(const RecordedDisk *disk) {
-        char point[PATH_MAX];
-        int r = find_mount_point(disk->device, point);
+        _cleanup_(mounts_done) Mounts mounts = {};
+        int r = mounts_read("", &mounts);
 
-        if (r <= 0)
-                return r < 0 ? r : is_released(disk->device);
-        _cleanup_close_ int fd = open_disk(disk, 0);
+        if (r < 0)
+                return r;
+        const Mount *mount = find_visible_mount(&mounts, disk->device);
+        if (!mount)
+                return is_released(&mounts, disk->device);
+        _cleanup_close_ int fd = open_file(disk);
         if (fd >= 0 && (pread(fd, &(char){ 0 }, 1, INT64_MAX - 1) < 0 || fsync(fd) < 0) && errno != ESTALE)
                 return -errno;
         if (fd < 0 && fd != -ENOENT && fd != -ESTALE && fd != -EACCES)
                 return fd;
-        return statfs(point, &(struct statfs){}) < 0 && errno != ESTALE ? -errno : 1;
+        return statfs(mount->point, &(struct statfs){}) < 0 && errno != ESTALE ? -errno : 1;
 }

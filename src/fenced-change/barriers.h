@@ -9,5 +9,7 @@
 
 int barrier_writeback(const RecordedDisk *disk);
 int barrier_device_idle(const RecordedDisk *disk);
+/* One of those two for every block device of the host. */
+int barrier_for_each_device(const RecordedDisk *disk, int (*barrier)(const RecordedDisk *disk));
 int barrier_file_idle(const RecordedDisk *disk);
 int barrier_file_synced(const RecordedDisk *disk);

@@ -52,6 +52,11 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
         return *connection ? (ChangeReply){} : change_libvirt_failed();
 }
 
+/* It may have halted, which only counts once its disks are recorded. The hook does not see a CD-ROM that is inserted later. */
+static void record_disks(const QemuDomain *qemu) {
+        (void) writes_await(qemu, SEARCH_INSTANCE, 0);
+}
+
 /* The worker checks the writes itself. While this process is destroying, it would have to start another one to observe them. */
 static void report_exit(const QemuDomain *qemu) {
         const ChangeReply reply = { .detail = CHANGE_EXITED };
@@ -67,11 +72,12 @@ static uint64_t budget_end(const ChangeRequest *request) {
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         ChangeKind kind = (ChangeKind) request->kind;
         const ChangeContext context = { true, budget_end(request),
-                request->reports_exit ? report_exit : NULL };
+                { record_disks, request->reports_exit ? report_exit : NULL } };
 
         trace_log(request->trace, "Waiting for %s to %s the domain %s.",
                 is_signal(kind) ? "the kernel" : "libvirt", change_describe(kind), request->uuid);
-        ChangeReply reply = is_signal(kind) ? signal_domain(request->uuid, kind == CHANGE_SIGNAL_FOR_REBOOT)
+        ChangeReply reply = is_signal(kind) ? signal_domain(request->uuid, kind == CHANGE_SIGNAL_FOR_REBOOT,
+                                                      context.handler)
                                             : change_domain(connection, &context, kind, request->uuid);
         trace_log(request->trace, "%s%s%s.", reply.error == 0 ? "Done" : "Failed",
                 reply.message[0] ? ": " : "", reply.message);
@@ -178,5 +184,7 @@ int main(void) {
                         break;
         if (connection)
                 (void) virConnectClose(connection);
+        (void) shutdown(STDIN_FILENO, SHUT_RDWR);
+        writes_await_observers();
         return EXIT_SUCCESS;
 }

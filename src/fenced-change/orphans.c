@@ -2,11 +2,8 @@
 
 #include "orphans.h"
 
-#include "basic/hash.h"
-#include "basic/ip-address.h"
 #include "basic/log.h"
 #include "basic/netlink-dump.h"
-#include "basic/wait.h"
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
@@ -15,22 +12,19 @@
 
 /* We have sent our FIN, and the server has not closed its side or not acknowledged ours. */
 #define CLOSING_STATES (1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSING | 1U << TCP_LAST_ACK)
-#define RESOLVE_USEC   (500 * USEC_PER_MSEC)
 
-/* A server that works has closed its side by then. */
-#define CLOSE_USEC USEC_PER_SEC
-#define ANSWER_SEC 5
-
-/* One lost packet does not make a server unreachable. */
-enum { UNANSWERED_RETRIES = 2 };
+enum {
+        UNANSWERED_RETRIES = 2, /* one lost packet does not make a server unreachable */
+        TIMER_WINDOW_PROBE = 4, /* idiag_timer in sock_diag(7) */
+};
 
 typedef struct OrphanSearch {
         const QemuDomain *qemu;
         const RecordedDisk *disk;
-        uint64_t overdue_usec;
-        Address servers[RESOLVE_ADDRESSES_MAX];
-        int n_servers; /* 0 until they are needed; negative if the name cannot be resolved */
-        bool is_pending;
+        const Servers *servers;
+        bool is_listening[UINT16_MAX + 1]; /* by port; the kernel lists those sockets first */
+        Orphans found;
+        Address unclosed;
 } OrphanSearch;
 
 static Address peer_of(const struct inet_diag_msg *orphan) {
@@ -48,17 +42,11 @@ static Address peer_of(const struct inet_diag_msg *orphan) {
         return peer;
 }
 
-/* Without an address, the port has to do. */
-static bool leads_to_server(OrphanSearch *search, const struct inet_diag_msg *orphan) {
-        const Address peer = peer_of(orphan);
-
-        if (search->n_servers == 0)
-                search->n_servers = address_resolve(search->disk->place, 0, now_monotonic() + RESOLVE_USEC,
-                        search->servers, RESOLVE_ADDRESSES_MAX);
-        for (int i = 0; i < search->n_servers; i++)
-                if (address_equal(&peer, &search->servers[i]))
+static bool is_among(const Servers *servers, const Address *peer) {
+        for (int i = 0; i < servers->n; i++)
+                if (address_equal(peer, &servers->list[i]))
                         return true;
-        return search->n_servers < 0;
+        return servers->n == 0;
 }
 
 static struct inet_diag_req_v2 *begin_request(RtnetlinkRequest *request, uint16_t type, uint8_t family) {
@@ -66,7 +54,8 @@ static struct inet_diag_req_v2 *begin_request(RtnetlinkRequest *request, uint16_
 
         fixed->sdiag_family = family;
         fixed->sdiag_protocol = IPPROTO_TCP;
-        fixed->idiag_states = CLOSING_STATES;
+        fixed->idiag_states = CLOSING_STATES | 1U << TCP_LISTEN;
+        fixed->idiag_ext = 1 << (INET_DIAG_SKMEMINFO - 1);
         return fixed;
 }
 
@@ -78,93 +67,76 @@ static int abort_orphan(const struct inet_diag_msg *orphan) {
         return netlink_change(NETLINK_SOCK_DIAG, &request.h);
 }
 
-static void record_stalled_server(const OrphanSearch *search, const Address *server, uint16_t port) {
-        RecordedDisk stalled = *search->disk;
+/* A packet that waits for ARP or for the network card would survive the abort. */
+static bool has_packet_below(RtnetlinkBytes attributes) {
+        uint32_t memory[SK_MEMINFO_WMEM_ALLOC + 1];
 
-        stalled.traits.medium = MEDIUM_STALLED_SERVER;
-        stalled.first_port = stalled.last_port = port;
-        COPY_STRING(stalled.place, address_format(server).text);
-        stalled.key.part = hash32_add(HASH32_INIT + port, stalled.place);
-        (void) disk_record_add(search->qemu, &stalled); /* each look tries again */
+        return !rtnetlink_read(attributes, INET_DIAG_SKMEMINFO, memory, sizeof(memory)) ||
+               memory[SK_MEMINFO_WMEM_ALLOC] > 0;
 }
 
-static void visit_connection(const void *fixed, RtnetlinkBytes attributes, void *userdata) {
-        const struct inet_diag_msg *orphan = fixed;
-        OrphanSearch *search = userdata;
-        const RecordedDisk *disk = search->disk;
-        uint16_t port = ntohs(orphan->id.idiag_dport);
+static Orphans end_unanswered(
+        const OrphanSearch *search, const struct inet_diag_msg *orphan, const Address *peer) {
+        if (abort_orphan(orphan) < 0)
+                return ORPHANS_SENDING;
+        log_notice(
+                "Aborted a closed connection to %s port %u, which could still have delivered writes of domain %s to its disk %s",
+                address_format(peer).text, address_port(peer), search->qemu->uuid, search->disk->target);
+        return ORPHANS_CUT_OFF;
+}
+
+static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_msg *orphan,
+        RtnetlinkBytes attributes, const Address *peer) {
         bool has_data = orphan->idiag_wqueue > 1; /* the FIN counts as one byte */
-        bool is_unanswered = orphan->idiag_retrans >= UNANSWERED_RETRIES;
         bool has_server_closed = orphan->idiag_state == TCP_CLOSING || orphan->idiag_state == TCP_LAST_ACK;
+        bool is_window_full = orphan->idiag_timer == TIMER_WINDOW_PROBE && orphan->idiag_retrans == 0;
 
-        if (orphan->idiag_inode != 0 || port < disk->first_port || port > disk->last_port)
-                return;
-        /* A server that has received everything, but answers without closing, may have yet to execute it. */
-        if (!has_data && (is_unanswered || has_server_closed))
-                return;
-        if (streq(disk->place, ANY_SERVER) ? !has_data : !leads_to_server(search, orphan))
-                return;
-        const Address peer = peer_of(orphan);
-        if (!is_unanswered) {
-                search->is_pending = true;
-                if (orphan->idiag_retrans == 0 && now_monotonic() >= search->overdue_usec)
-                        record_stalled_server(search, &peer, port);
-                return;
-        }
-        int r = abort_orphan(orphan);
-        if (r >= 0)
-                log_notice(
-                        "Aborted a closed connection to %s port %u, which could still have delivered writes of domain %s to its disk %s",
-                        address_format(&peer).text, port, search->qemu->uuid, disk->target);
-        else
-                search->is_pending = true;
+        if (!has_data && has_server_closed)
+                return ORPHANS_NONE;
+        if (orphan->idiag_retrans >= UNANSWERED_RETRIES)
+                return !has_data                      ? ORPHANS_CUT_OFF
+                       : has_packet_below(attributes) ? ORPHANS_SENDING
+                                                      : end_unanswered(search, orphan, peer);
+        /* With only a port to go by, a server that answers is as likely to be that of another guest. */
+        if (search->servers->n == 0)
+                return has_data && !is_window_full ? ORPHANS_SENDING : ORPHANS_NONE;
+        return is_window_full || orphan->idiag_wqueue == 0 ? ORPHANS_UNCLOSED : ORPHANS_SENDING;
 }
 
-static int visit_connections(OrphanSearch *search) {
-        static const uint8_t families[] = { AF_INET, AF_INET6 };
+static void visit_socket(const void *fixed, RtnetlinkBytes attributes, void *userdata) {
+        const struct inet_diag_msg *socket = fixed;
+        uint16_t port = ntohs(socket->id.idiag_dport), own_port = ntohs(socket->id.idiag_sport);
+        OrphanSearch *search = userdata;
+        Address peer = peer_of(socket);
 
-        search->is_pending = false;
+        if (socket->idiag_state == TCP_LISTEN)
+                search->is_listening[own_port] = true;
+        if (socket->idiag_inode != 0 || search->is_listening[own_port] || port < search->disk->first_port ||
+                port > search->disk->last_port || !is_among(search->servers, &peer))
+                return;
+        address_set_port(&peer, port);
+        Orphans found = judge_orphan(search, socket, attributes, &peer);
+        if (found == ORPHANS_UNCLOSED)
+                search->unclosed = peer;
+        if (found > search->found)
+                search->found = found;
+}
+
+int orphans_end(
+        const QemuDomain *qemu, const RecordedDisk *disk, const Servers *servers, Address *ret_peer) {
+        static const uint8_t families[] = { AF_INET, AF_INET6 };
+        OrphanSearch search = { qemu, disk, servers };
+
         for (size_t i = 0; i < ELEMENTSOF(families); i++) {
                 RtnetlinkRequest request;
 
                 (void) begin_request(&request, SOCK_DIAG_BY_FAMILY, families[i]);
-                int r = netlink_dump_matching(NETLINK_SOCK_DIAG, &request.h, sizeof(struct inet_diag_msg),
-                        visit_connection, search);
+                int r = netlink_dump_matching(
+                        NETLINK_SOCK_DIAG, &request.h, sizeof(struct inet_diag_msg), visit_socket, &search);
                 if (r < 0)
                         return r;
         }
-        return !search->is_pending;
-}
-
-int orphans_end(const QemuDomain *qemu, const RecordedDisk *disk) {
-        OrphanSearch search = { qemu, disk, now_monotonic() + CLOSE_USEC };
-        int r = visit_connections(&search);
-
-        for (uint64_t usec = USEC_PER_MSEC; r == 0 && wait_interval(usec, search.overdue_usec);
-                usec += usec / 2)
-                r = visit_connections(&search);
-        return r;
-}
-
-/* Sends nothing, so the protocol does not matter. The kernel accepts a connection for a server that is stopped, but does not close it. */
-int orphans_ask_server(const RecordedDisk *disk) {
-        const struct timeval timeout = { ANSWER_SEC };
-        char greeting[256];
-        Address server;
-
-        if (!address_parse(disk->place, &server))
-                return -EBADMSG;
-        address_set_port(&server, disk->first_port);
-        _cleanup_close_ int fd = socket(server.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) < 0 ||
-                setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
-                setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 },
-                        sizeof(struct linger)) < 0) /* leaves no orphan */
-                return -errno;
-        if (connect(fd, &server.any, socket_address_size(&server)) >= 0 && shutdown(fd, SHUT_WR) >= 0 &&
-                read(fd, greeting, sizeof(greeting)) >= 0)
-                return 1;
-        return errno == ECONNREFUSED || errno == ECONNRESET ? 1
-               : errno == EAGAIN || errno == EINPROGRESS    ? 0
-                                                            : -errno;
+        if (search.found == ORPHANS_UNCLOSED)
+                *ret_peer = search.unclosed;
+        return (int) search.found;
 }

@@ -3,11 +3,21 @@
 
 /* Orphans are TCP connections that have outlived their process. The kernel goes on sending their data for minutes. */
 
+#include "basic/ip-address.h"
 #include "writes/disk-record.h"
 
-/* Aborts the orphans to the disk's server that it does not answer. Returns 1 if none is left that can bring it a write, 0 if one is, or a negative
- * errno. A server that keeps one open is added to the domain's record. Blocks for seconds. */
-int orphans_end(const QemuDomain *qemu, const RecordedDisk *disk);
+/* In the order in which they override each other. */
+typedef enum Orphans {
+        ORPHANS_NONE = 0,
+        ORPHANS_CUT_OFF, /* the server does not answer them, and they can deliver nothing any more */
+        ORPHANS_SENDING,
+        ORPHANS_UNCLOSED, /* the server has acknowledged all that it could take, and has not closed its side */
+} Orphans;
 
-/* For such a server. Returns 1 once it has greeted, closed or refused a new connection, and otherwise like orphans_end(). */
-int orphans_ask_server(const RecordedDisk *disk);
+typedef struct Servers {
+        Address list[RESOLVE_ADDRESSES_MAX];
+        int n; /* 0: any with the disk's port */
+} Servers;
+
+/* Aborts the orphans to these servers that get no answer. Returns Orphans, or a negative errno. *ret_peer is set with ORPHANS_UNCLOSED. */
+int orphans_end(const QemuDomain *qemu, const RecordedDisk *disk, const Servers *servers, Address *ret_peer);

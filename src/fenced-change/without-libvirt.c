@@ -467,12 +467,12 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
         return 0;
 }
 
-ChangeReply signal_domain(const char *uuid, bool for_reboot) {
+ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler) {
         _cleanup_(walk_done) Walk walk = { uuid, for_reboot ? keep_live_definition : keep_nothing };
         const char *why = "libvirt has no status file for it";
 
         (void) domain_files_each(LIBVIRT_STATUS_DIR, on_status, &walk);
-        switch (walk.found[0] ? destroy_by_signals(walk.found, uuid, &why) : SIGNAL_REFUSED) {
+        switch (walk.found[0] ? destroy_by_signals(walk.found, uuid, handler, &why) : SIGNAL_REFUSED) {
         case SIGNAL_PROVEN:
                 return (ChangeReply){};
         case SIGNAL_UNPROVEN:

@@ -3,7 +3,7 @@
 
 /* The requests that fenced-change serves from libvirt's files and the kernel alone. */
 
-#include "ipc/change-protocol.h"
+#include "qemu/destroy.h"
 
 /* CHANGE_READ_FILES. On success, *ret_fd is the file with the reports. */
 ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd);
@@ -12,4 +12,4 @@ ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd);
 ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd);
 
 /* CHANGE_SIGNAL and CHANGE_SIGNAL_FOR_REBOOT. */
-ChangeReply signal_domain(const char *uuid, bool for_reboot);
+ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler);

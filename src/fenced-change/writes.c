@@ -7,9 +7,9 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/wait.h"
-#include "orphans.h"
 #include "qemu/change.h"
 #include "qemu/helper-record.h"
+#include "servers.h"
 #include "state/files.h"
 
 #include <assert.h>
@@ -27,18 +27,20 @@
 static int observe(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
         switch (end) {
         case WRITE_END_WRITEBACK:
-                return barrier_writeback(disk);
+                return disk->device != 0 ? barrier_writeback(disk)
+                                         : barrier_for_each_device(disk, barrier_writeback);
         case WRITE_END_DEVICE_IDLE:
-                return barrier_device_idle(disk);
+                return disk->device != 0 ? barrier_device_idle(disk)
+                                         : barrier_for_each_device(disk, barrier_device_idle);
         case WRITE_END_FILE_IDLE:
                 return barrier_file_idle(disk);
         case WRITE_END_FILE_SYNCED:
                 return barrier_file_synced(disk);
         case WRITE_END_CONNECTIONS:
-                return orphans_end(qemu, disk);
+                return server_end_connections(qemu, disk);
         default:
                 assert(end == WRITE_END_SERVER_ANSWERS);
-                return orphans_ask_server(disk);
+                return server_has_recovered(disk);
         }
 }
 
@@ -49,12 +51,16 @@ static uint64_t pause_after(uint64_t began_usec) {
 
 static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
         uint64_t began_usec = now_monotonic();
+        int r, logged = 0;
 
-        for (int r, logged = 0; (r = observe(qemu, disk, end)) <= 0; sleep_usec(pause_after(began_usec)))
+        /* An administrator may remove the entry of storage that is gone for good. */
+        while ((r = observe(qemu, disk, end)) <= 0 && disk_record_has(qemu, disk->key)) {
                 if (r < 0 && r != TAKE(logged, r))
                         log_warning_errno(r,
                                 "Cannot tell whether the writes of domain %s to its disk %s (%s) have ended, trying again: %m",
                                 qemu->uuid, disk->target, disk->place);
+                sleep_usec(pause_after(began_usec));
+        }
         disk_record_remove(qemu, disk->key);
 }
 
@@ -145,4 +151,9 @@ ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t
                 return change_refuse(VIR_ERR_SYSTEM_ERROR, "its disks cannot be observed: %s",
                         strerror(-(r < 0 ? r : pass.error)));
         return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "a write may still be on its way");
+}
+
+void writes_await_observers(void) {
+        while (wait(NULL) > 0 || errno == EINTR)
+                ;
 }

@@ -6,5 +6,8 @@
 #include "ipc/change-protocol.h"
 #include "writes/disk-search.h"
 
-/* For CHANGE_AWAIT_WRITES. deadline_usec: CLOCK_MONOTONIC. What has not ended by then is still observed while this process lasts. */
+/* For CHANGE_AWAIT_WRITES. deadline_usec: CLOCK_MONOTONIC. What has not ended by then is still observed, by children. */
 ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t deadline_usec);
+
+/* Returns when those children have seen their writes end. */
+void writes_await_observers(void);

@@ -186,7 +186,7 @@ static void update_disks(const char *name, const char *uuid, const HookPhase *ph
         int r = disk_search("", &qemu, SEARCH_INSTANCE);
         if (r < 0)
                 log_warning_errno(r, "Domain %s: cannot record its disks: %m", name);
-        if (has_stopped && !disk_record_is_empty(&qemu))
+        if (has_stopped && !disk_record_is_empty(&qemu, 0))
                 have_writes_observed(&qemu);
 }
 

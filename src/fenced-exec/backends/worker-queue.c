@@ -249,6 +249,13 @@ static void on_restart_request(QueuedJob *job, const WorkerEvent *event) {
                 queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES, 0);
 }
 
+/* Storage that fails takes many guests with it, and their fences must leave workers for the others. */
+static void on_long_wait(Task *t, const WorkerEvent *event) {
+        queue_let_wait(t);
+        if (t->handler && t->handler->waiting)
+                t->handler->waiting(t, event->message, t->userdata);
+}
+
 /* For any event of a job but its result. */
 static void on_progress(QueuedJob *job, const WorkerEvent *event) {
         Task *t = &job->task;
@@ -261,8 +268,8 @@ static void on_progress(QueuedJob *job, const WorkerEvent *event) {
                 t->handler->permit_ended(t, t->userdata);
         else if (event->kind == WORKER_EVENT_START_RECORDED && t->handler)
                 t->handler->start_recorded(t, t->userdata);
-        else if (event->kind == WORKER_EVENT_WAITING && t->handler && t->handler->waiting)
-                t->handler->waiting(t, event->message, t->userdata);
+        else if (event->kind == WORKER_EVENT_WAITING)
+                on_long_wait(t, event);
 }
 
 void queue_on_activity(Backend *b) {

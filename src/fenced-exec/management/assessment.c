@@ -184,6 +184,10 @@ static Answer judge(const TargetLookup *lookup, const Hosts *hosts, const DryRun
                 return because(a, ANSWER_NO,
                         run->why.by_labels_flaw ? MEMBER_CAUSE_LABELS : MEMBER_CAUSE_DENIED, "",
                         run->why.text);
+        for (size_t i = 0; i < lookup->survey->n; i++)
+                if (has_obstacle(lookup->domains[i], OBSTACLE_WRITES))
+                        return because(a, ANSWER_NO, MEMBER_CAUSE_PENDING_WRITE, "",
+                                lookup->domains[i]->probe->message);
         if (prediction_is_success(run->prediction))
                 return judge_execution(lookup, hosts, run, a);
         Answer answer = judge_failure(lookup, run, a);

@@ -496,7 +496,8 @@ static void answer_late(Operation *op) {
                 "%.100s did not %s in time. A later record will show the result",
                 elsewhere ? op->backend->address : "The operation has started, but",
                 elsewhere ? "answer" : "finish");
-        if (op->why_waiting[0])
+        late.act.is_explained = op->why_waiting[0] != '\0';
+        if (late.act.is_explained)
                 COPY_STRING(late.message, op->why_waiting);
         task_let_wait(op->task);
         answer_waiters(op, &late);

@@ -129,6 +129,8 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
 
         (void) loop_wait(-1, NULL, 0); /* dispatches the events that have arrived */
         o->facts.events.has_stopped = false;
+        if (!is_quiet)
+                observer_explain_wait(o, CAUSE_NOT_EXITED);
         const ChangeReply reply =
                 is_quiet ? libvirt_kill_quiet(o->libvirt, o->uuid, kind, now_monotonic() + QUIET_KILL_USEC)
                          : libvirt_change(o->libvirt, o->uuid, kind);

@@ -42,6 +42,16 @@ static WorkerResult result_of(Cause cause) {
         }
 }
 
+static Obstacle obstacle_of(const Observer *o, const Resolution *resolution) {
+        Cause cause = resolution->obstacle ?: resolution->knowledge.cause;
+
+        if (resolution->knowledge.standing == STANDING_RUNNING && o->state == VIR_DOMAIN_SHUTOFF)
+                return OBSTACLE_STRAY_PROCESS;
+        if (cause == CAUSE_WRITES_PENDING || cause == CAUSE_WRITES_UNKNOWN)
+                return OBSTACLE_WRITES;
+        return resolution->obstacle != CAUSE_NONE ? OBSTACLE_MIGRATING : OBSTACLE_NONE;
+}
+
 /* For a peer that holds a start of the domain. It asks for the UUID and for the name. */
 static uint32_t find_last_start(const Observer *o, Knowledge knowledge) {
         if (!o->site.has_peers || o->site.method != PROOF_BY_PIDFD || knowledge.standing == STANDING_RUNNING)
@@ -80,9 +90,7 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         result->power = powers[knowledge.standing];
         bool is_on = result->power == POWER_ON;
         result->resolve = (ResolveReport){
-                .obstacle = is_on && o.state == VIR_DOMAIN_SHUTOFF ? OBSTACLE_STRAY_PROCESS
-                            : resolution.obstacle != CAUSE_NONE    ? OBSTACLE_MIGRATING
-                                                                   : OBSTACLE_NONE,
+                .obstacle = obstacle_of(&o, &resolution),
                 .started_msec = find_last_start(&o, knowledge),
                 .is_executing = is_on && o.state == VIR_DOMAIN_RUNNING,
                 .may_have_twin = resolution.may_have_twin,

@@ -12,7 +12,7 @@
 
 #define CHECK_OTHERS "Check that it runs on no other host"
 #define RESTORE_PATH "Restore the path to that storage, or switch this host off"
-#define MAY_WRITE    "Process $p has not exited, and a write may still reach its disk $d. " RESTORE_PATH
+#define MAY_WRITE    "QEMU has not exited, and a write may still reach its disk $d. " RESTORE_PATH
 #define START_HERE   "If it is not, start it here with virsh"
 
 /* A dollar sign and a letter stand for a member of CauseDetails; see detail(). */
@@ -45,9 +45,9 @@ static const struct {
         [CAUSE_PROCESSES_UNKNOWN] = { "processes-unknown",
                 "libvirt says shut off, but checking for a QEMU process failed: $e" },
         [CAUSE_WRITES_PENDING] = { "writes-pending",
-                "The guest has stopped, but a write may still reach its disk $d. " RESTORE_PATH },
+                "QEMU has stopped, but a write may still reach its disk $d. " RESTORE_PATH },
         [CAUSE_WRITES_UNKNOWN] = { "writes-unknown",
-                "The guest has stopped, but its writes may not have ended: $e" },
+                "QEMU has stopped, but its writes may not have ended: $e" },
         [CAUSE_SAVED] = { "saved",
                 "Would resume from its managed save image. An off request sets that aside" },
         [CAUSE_OPERATION] = { "operation", "The domain is being destroyed or restarted" },
@@ -120,8 +120,8 @@ static const struct {
         [CAUSE_HOOK_MISSES_START] = { "hook-misses-start",
                 "libvirt does not call our hook, which would show a start" },
         [CAUSE_PROCESS_IN_DOUBT] = { "process-in-doubt",
-                "a QEMU or its helper is still exiting, or the process table cannot be read" },
-        [CAUSE_UNIDENTIFIED] = { "unidentified", "its PID file does not name its QEMU" },
+                "a QEMU or its helper is still exiting, or the process table cannot be read", true },
+        [CAUSE_UNIDENTIFIED] = { "unidentified", "its PID file does not name its QEMU", true },
         [CAUSE_CANNOT_SIGNAL] = { "cannot-signal", "fenced-change lacks CAP_KILL" },
         [CAUSE_SIGNAL_REFUSED] = { "signal-refused", "$e" },
         [CAUSE_EXIT_UNPROVEN] = { "exit-unproven", "it may have migrated before its exit" },
@@ -159,6 +159,11 @@ static const char *detail(char letter, const CauseDetails *details, const char *
                 assert(letter == 'u');
                 return details->uuid;
         }
+}
+
+bool cause_names_disks(Cause cause) {
+        assert(cause < _CAUSE_MAX);
+        return cause == CAUSE_WRITES_PENDING || causes[cause].has_process;
 }
 
 void cause_describe(Cause cause, const CauseDetails *details, char ret[static CAUSE_TEXT_SIZE]) {

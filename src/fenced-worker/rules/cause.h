@@ -103,7 +103,10 @@ typedef struct CauseDetails {
 
 enum { CAUSE_TEXT_SIZE = 1024, CAUSE_DISKS_SIZE = 112 };
 
-/* A sentence without its period. If the cause needs libvirt, a clause about the domain. */
+/* True if its text has CauseDetails.disks, should there be any. */
+bool cause_names_disks(Cause cause);
+
+/* A sentence without its period. If the cause needs libvirt and there are no such disks, a clause about the domain. */
 void cause_describe(Cause cause, const CauseDetails *details, char ret[static CAUSE_TEXT_SIZE]);
 
 /* For traces, such as "not-quiet". */

@@ -147,7 +147,7 @@ KillProgress kill_progress_resume(StoredProgress stored);
 /* now_usec: CLOCK_MONOTONIC. */
 KillStep kill_decide(Evaluation *e, const KillRequest *request, KillProgress progress, uint64_t now_usec);
 
-/* Why a migration would make an off request fail now, or CAUSE_NONE. */
+/* Why a migration, or a write of an earlier instance, would make an off request fail now, or CAUSE_NONE. */
 Cause kill_predict(Evaluation *e);
 
 /* Whether the other hosts may have an instance after a kill that has ended with this progress. age_usec: of the target; 0 if unknown. */

@@ -2,6 +2,7 @@
 
 /* Predicts the outcome of a kill with the kill's own rules. */
 
+#include "rules/domain.h"
 #include "rules/kill.h"
 #include "rules/migration.h"
 
@@ -30,7 +31,7 @@ static Cause predict_abort(Evaluation *e) {
                                         : CAUSE_QEMU_NOT_ASKED;
 }
 
-Cause kill_predict(Evaluation *e) {
+static Cause predict_migration(Evaluation *e) {
         const Deciding d = { e, &(KillRequest){}, .now_usec = 1 };
         Condition condition = fact_condition(e);
         Cause cause = CAUSE_NONE;
@@ -53,4 +54,8 @@ Cause kill_predict(Evaluation *e) {
         default:
                 return CAUSE_NONE;
         }
+}
+
+Cause kill_predict(Evaluation *e) {
+        return predict_migration(e) ?: domain_write_obstacle(e);
 }

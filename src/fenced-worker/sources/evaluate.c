@@ -12,7 +12,6 @@
 #include "sources/records.h"
 #include "sources/storage.h"
 #include "sources/writes.h"
-#include "writes/disk-record.h"
 
 #include <stdio.h>
 
@@ -108,7 +107,6 @@ void observer_identify(const Observer *o) {
 }
 
 void observer_explain(const Observer *o, Cause cause) {
-        const QemuDomain qemu = observer_qemu(o);
         char disks[CAUSE_DISKS_SIZE] = "";
         const CauseDetails details = { .uri = o->libvirt->uri,
                 .target = o->text,
@@ -123,12 +121,13 @@ void observer_explain(const Observer *o, Cause cause) {
                 .may_be_absent = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT };
         char text[CAUSE_TEXT_SIZE];
 
-        if (cause != CAUSE_NONE)
-                disk_record_describe(&qemu, disks, sizeof(disks));
+        if (cause_names_disks(cause))
+                observer_describe_disks(o, cause, disks);
         cause_describe(cause, &details, text);
         if (cause_needs_libvirt(cause))
                 (void) libvirt_fail_needed(o->job, text);
-        else
+        /* libvirt could do nothing about a QEMU that waits for a disk. */
+        if (!cause_needs_libvirt(cause) || disks[0])
                 job_set_message(o->job, "%s", text);
 }
 

@@ -4,11 +4,12 @@
 
 #include "basic/log.h"
 #include "basic/wait.h"
+#include "libvirt/event-loop.h"
 #include "qemu/hook-state.h"
 #include "rules/kill.h"
 #include "writes/disk-record.h"
 
-/* Only an operation waits longer. A lookup must answer before its host counts as unresponsive. */
+/* Only a fence waits longer. A lookup must answer before its host counts as unresponsive. */
 #define BRIEF_USEC (500 * USEC_PER_MSEC)
 /* After a longer wait, the domain may have been started. */
 #define FRESH_USEC (50 * USEC_PER_MSEC)
@@ -41,37 +42,60 @@ static bool is_record_complete(const QemuDomain *qemu, bool has_hook) {
         return pid_file == -ENOENT ? has_hook : pid_file >= 0 && disk_record_is_final(qemu, pid);
 }
 
-void observer_explain_wait(const Observer *o, Cause cause) {
+/* 0 if there is none. Its disks are in the record, too. */
+static pid_t find_running(const QemuDomain *qemu) {
+        pid_t pid = 0;
+
+        safe_close(qemu->name[0] ? qemu_pidfd_open(qemu, &pid) : -1);
+        return pid;
+}
+
+void observer_describe_disks(const Observer *o, Cause cause, char ret[static CAUSE_DISKS_SIZE]) {
         const QemuDomain qemu = observer_qemu(o);
+
+        disk_record_describe(
+                &qemu, cause == CAUSE_WRITES_PENDING ? find_running(&qemu) : 0, ret, CAUSE_DISKS_SIZE);
+}
+
+void observer_explain_wait(const Observer *o, Cause cause) {
         char disks[CAUSE_DISKS_SIZE], text[CAUSE_TEXT_SIZE];
 
-        disk_record_describe(&qemu, disks, sizeof(disks));
+        observer_describe_disks(o, cause, disks);
         if (!disks[0])
                 return;
-        cause_describe(
-                cause, &(CauseDetails){ .disks = disks, .pid = o->target.process.instance.pid }, text);
+        cause_describe(cause, &(CauseDetails){ .disks = disks }, text);
         if (cause == CAUSE_WRITES_PENDING)
                 log_warning("Domain %s is not off yet. %s", o->name[0] ? o->name : o->uuid, text);
         job_explain_wait(o->job, text);
 }
 
+/* A kill has no limit. If it failed, its retry could not tell that the guest has ended here, and a reboot would lose its restart. */
 static ChangeReply await_writes(Observer *o, ReadDepth depth) {
-        uint64_t deadline_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC;
+        WorkerJob *input = &o->job->input;
 
         job_trace(o->job, "Waiting for fenced-change to see the last writes of the domain end.");
-        const ChangeReply reply = ask_for_writes(o, depth, min_usec(usec_until(deadline_usec), BRIEF_USEC));
-        if (reply.error != VIR_ERR_OPERATION_TIMEOUT || o->job->input.kind != WORKER_JOB_ACT)
+        ChangeReply reply = ask_for_writes(
+                o, depth, min_usec(usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC), BRIEF_USEC));
+        if (reply.error != VIR_ERR_OPERATION_TIMEOUT || input->kind != WORKER_JOB_ACT ||
+                input->request.action == ACTION_ON)
                 return reply;
         observer_explain_wait(o, CAUSE_WRITES_PENDING);
-        return ask_for_writes(o, depth, usec_until(deadline_usec));
+        if (!o->job->granted)
+                return ask_for_writes(o, depth, usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC));
+        while ((reply = ask_for_writes(o, depth, JOB_FINISH_USEC)).error != 0)
+                (void) loop_wait(
+                        -1, NULL, now_monotonic() + BRIEF_USEC); /* fenced-change may have been stopped */
+        input->deadline_usec = now_monotonic() + JOB_FINISH_USEC;
+        return reply;
 }
 
 void observe_writes(Observer *o) {
         const QemuDomain qemu = observer_qemu(o);
         uint64_t began_usec = now_monotonic();
         bool has_hook = is_hook_active();
+        pid_t running = find_running(&qemu);
 
-        if (is_record_complete(&qemu, has_hook) && disk_record_is_empty(&qemu)) {
+        if ((running > 0 || is_record_complete(&qemu, has_hook)) && disk_record_is_empty(&qemu, running)) {
                 o->facts.writes = WRITES_ENDED;
                 return;
         }

@@ -7,6 +7,9 @@
 
 void observe_writes(Observer *o);
 
+/* For CauseDetails.disks. */
+void observer_describe_disks(const Observer *o, Cause cause, char ret[static CAUSE_DISKS_SIZE]);
+
 /* Before a kill waits for the exit or for the writes, which has no practical limit. Does nothing unless the domain has recorded disks. */
 void observer_explain_wait(const Observer *o, Cause cause);
 

@@ -142,7 +142,7 @@ static ChangeReply reply_of(const LibvirtCall *call) {
 
 static ChangeReply destroy_domain(virDomainPtr domain, const char *uuid, const ChangeContext *context) {
         _cleanup_(timed_call_freep) TimedCall *call =
-                context->has_definitions ? destroy_watched(domain, uuid, context->exited) : NULL;
+                context->has_definitions ? destroy_watched(domain, uuid, context->handler) : NULL;
 
         return call ? reply_of(timed_call_wait(call, 0)) : make_reply(virDomainDestroyFlags(domain, 0));
 }
@@ -347,7 +347,7 @@ ChangeReply change_domain(
         }
         if (kind == CHANGE_START || kind == CHANGE_RESTART)
                 destroy_await(uuid);
-        bool may_outlast_fence = context->exited && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
+        bool may_outlast_fence = context->handler && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
         _cleanup_close_ __attribute__((unused)) int announcement =
                 may_outlast_fence ? destroy_announce(uuid) : -1;
         _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid);

@@ -4,8 +4,7 @@
 /* Executes the changes of change-protocol.h: in fenced-change for this host, and in workers for remote libvirt
  * hosts. */
 
-#include "qemu/pid-file.h"
-#include "qemu/timed-call.h"
+#include "qemu/destroy.h"
 
 static inline void libvirt_domain_freep(virDomainPtr *domain) {
         if (*domain)
@@ -26,7 +25,7 @@ typedef struct ChangeContext {
          * QEMU either. */
         bool has_definitions;
         uint64_t budget_end_usec; /* see KILL_BUDGET_USEC (CLOCK_MONOTONIC) */
-        void (*exited)(const QemuDomain *qemu); /* see destroy_watched() */
+        DestroyHandler handler;
 } ChangeContext;
 
 ChangeReply change_domain(

@@ -25,6 +25,7 @@
 
 typedef struct Destroying {
         QemuDomain qemu;
+        DestroyHandler handler;
         DomainFiles before;
         Activity activity; /* then */
         bool knows_helpers;
@@ -112,6 +113,8 @@ static bool may_have_checkpoints(void *userdata) {
 static void watch_process(const HungQemu *process, Destroying *destroying) {
         hung_qemu_watch(process, &(HungRules){ HUNG_QEMU_GRACE_USEC, HUNG_QEMU_FLUSH_USEC, check_progress,
                                          may_have_checkpoints, destroying });
+        if (destroying->handler.lingers && !hung_qemu_exits_within(process, POLL_USEC))
+                destroying->handler.lingers(&destroying->qemu);
 }
 
 /* QEMU can write to its PID file, but not to the status. The hook cannot tell that a migration was aborted, and so gets a record. */
@@ -147,19 +150,18 @@ static bool helpers_exit_before_return(const HungQemu *process, const Destroying
         return r > 0;
 }
 
-static void watch_destroy(
-        const HungQemu *process, Destroying *destroying, void (*exited)(const QemuDomain *qemu)) {
+static void watch_destroy(const HungQemu *process, Destroying *destroying) {
         watch_process(process, destroying);
         if (!exits_before_return(process, destroying->destroy))
                 return;
         kill_remaining(process, destroying);
-        if (exited && destroying->knows_helpers && has_stayed_quiet(destroying) &&
+        if (destroying->handler.exited && destroying->knows_helpers && has_stayed_quiet(destroying) &&
                 helpers_exit_before_return(process, destroying))
-                exited(&destroying->qemu);
+                destroying->handler.exited(&destroying->qemu);
 }
 
-TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(const QemuDomain *qemu)) {
-        Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), .domain = domain };
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, DestroyHandler handler) {
+        Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), handler, .domain = domain };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
 
         if (!destroying.qemu.name || open_processes(&destroying, &process) < 0)
@@ -171,7 +173,7 @@ TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)
                 return NULL;
         /* Without a thread, the wait below makes the call, and libvirt acts alone. */
         if (timed_call_has_begun(destroying.destroy))
-                watch_destroy(&process, &destroying, exited);
+                watch_destroy(&process, &destroying);
         if (timed_call_wait(destroying.destroy, UINT64_MAX)->value >= 0 ||
                 hung_qemu_exits_within(&process, 0))
                 kill_remaining(&process, &destroying);
@@ -210,8 +212,9 @@ static SignalResult refuse(const char *why, const char **ret_why) {
         return SIGNAL_REFUSED;
 }
 
-SignalResult destroy_by_signals(const char *name, const char *uuid, const char **ret_why) {
-        Destroying destroying = { qemu_domain(name, uuid) };
+SignalResult destroy_by_signals(
+        const char *name, const char *uuid, DestroyHandler handler, const char **ret_why) {
+        Destroying destroying = { qemu_domain(name, uuid), handler };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
 
         if (open_processes(&destroying, &process) < 0)

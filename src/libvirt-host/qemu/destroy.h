@@ -6,9 +6,16 @@
 #include "qemu/pid-file.h"
 #include "qemu/timed-call.h"
 
-/* Returns libvirt's finished call, or NULL if nothing was done because the QEMU could not be verified. `exited` may be NULL. It is called
- * before libvirt's clean-up if the domain was quiet until its exit, and its helpers have exited too. */
-TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(const QemuDomain *qemu));
+/* Either may be NULL. */
+typedef struct DestroyHandler {
+        /* QEMU has got SIGKILL, and has not exited at once. */
+        void (*lingers)(const QemuDomain *qemu);
+        /* Before libvirt's clean-up: the domain was quiet until its exit, and its helpers have exited too. */
+        void (*exited)(const QemuDomain *qemu);
+} DestroyHandler;
+
+/* Returns libvirt's finished call, or NULL if nothing was done because the QEMU could not be verified. */
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, DestroyHandler handler);
 
 /* Records the helpers of the domain's current instance, for the workers. Gives up after half a second if storage hangs. Logs, and returns false,
  * if the record may be incomplete. */
@@ -27,4 +34,5 @@ typedef enum SignalResult {
 } SignalResult;
 
 /* Ends a quiet domain, and waits for the exit of QEMU and its helpers. *ret_why is a clause for SIGNAL_REFUSED. */
-SignalResult destroy_by_signals(const char *name, const char *uuid, const char **ret_why);
+SignalResult destroy_by_signals(
+        const char *name, const char *uuid, DestroyHandler handler, const char **ret_why);

@@ -40,6 +40,12 @@ static int add_link(const QemuDomain *qemu, const char *name, const char *text) 
         return r;
 }
 
+static bool has_link(const QemuDomain *qemu, const char *name) {
+        _cleanup_close_ int dir = helper_record_open(qemu, false);
+
+        return dir >= 0 && fstatat(dir, name, &(struct stat){}, AT_SYMLINK_NOFOLLOW) >= 0;
+}
+
 int disk_record_add(const QemuDomain *qemu, const RecordedDisk *disk) {
         char name[LINK_NAME_SIZE], text[PATH_MAX];
 
@@ -56,6 +62,10 @@ void disk_record_remove(const QemuDomain *qemu, DiskKey key) {
 
         if (dir >= 0)
                 (void) unlinkat(dir, key_name(key, (char[LINK_NAME_SIZE]){}), 0);
+}
+
+bool disk_record_has(const QemuDomain *qemu, DiskKey key) {
+        return has_link(qemu, key_name(key, (char[LINK_NAME_SIZE]){}));
 }
 
 static int parse_entry(const char *text, RecordedDisk *disk) {
@@ -111,31 +121,41 @@ int disk_record_each(const QemuDomain *qemu, DiskVisitor visit, void *userdata) 
         return 0;
 }
 
-static int stop_at_first(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
-        return 1;
+typedef struct Selection {
+        pid_t ignored_qemu_pid;
+        char list[PATH_MAX];
+} Selection;
+
+static bool is_selected(const Selection *selection, const RecordedDisk *disk) {
+        return selection->ignored_qemu_pid == 0 || disk->key.qemu_pid != selection->ignored_qemu_pid;
 }
 
-bool disk_record_is_empty(const QemuDomain *qemu) {
-        return disk_record_each(qemu, stop_at_first, NULL) == 0;
+static int stop_if_selected(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
+        return is_selected(userdata, disk);
+}
+
+bool disk_record_is_empty(const QemuDomain *qemu, pid_t ignored_qemu_pid) {
+        return disk_record_each(qemu, stop_if_selected, &(Selection){ ignored_qemu_pid }) == 0;
 }
 
 static int append_description(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
-        char *list = userdata, target[sizeof(disk->target) + 2];
+        Selection *selection = userdata;
+        char *list = selection->list, target[sizeof(disk->target) + 2];
         size_t n = strlen(list);
 
         (void) snprintf(target, sizeof(target), "%s (", disk->target);
-        if (!strstr(list, target))
+        if (is_selected(selection, disk) && !strstr(list, target))
                 ellipsize(list + n, PATH_MAX - n, "%s%s%s)", n > 0 ? ", " : "", target,
                         streq(disk->place, ANY_SERVER) ? "network" : disk->place);
         return strlen(list) > PATH_MAX / 2;
 }
 
-void disk_record_describe(const QemuDomain *qemu, char *ret, size_t size) {
-        char list[PATH_MAX] = "";
+void disk_record_describe(const QemuDomain *qemu, pid_t ignored_qemu_pid, char *ret, size_t size) {
+        Selection selection = { ignored_qemu_pid };
 
-        (void) disk_record_each(qemu, append_description, list);
-        utf8_make_printable(list, strlen(list));
-        ellipsize(ret, size, "%s", list);
+        (void) disk_record_each(qemu, append_description, &selection);
+        utf8_make_printable(selection.list, strlen(selection.list));
+        ellipsize(ret, size, "%s", selection.list);
 }
 
 int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid) {
@@ -143,10 +163,7 @@ int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid) {
 }
 
 bool disk_record_is_final(const QemuDomain *qemu, pid_t qemu_pid) {
-        _cleanup_close_ int dir = helper_record_open(qemu, false);
-
-        return dir >= 0 && fstatat(dir, final_name(qemu_pid, (char[LINK_NAME_SIZE]){}), &(struct stat){},
-                                   AT_SYMLINK_NOFOLLOW) >= 0;
+        return has_link(qemu, final_name(qemu_pid, (char[LINK_NAME_SIZE]){}));
 }
 
 void disk_record_forget_final(const QemuDomain *qemu) {

@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/hash.h"
+#include "basic/ip-address.h"
 #include "basic/pidfd.h"
 #include "disks/pool.h"
 #include "qemu/domain-files.h"
@@ -15,6 +16,7 @@
 
 #include <glob.h>
 #include <stdio.h>
+#include <sys/sysmacros.h>
 
 /* Every image that QEMU has open for writing. The writes to a transient disk are discarded. */
 #define WRITTEN_SOURCES                                                                                  \
@@ -89,24 +91,42 @@ static const Mount *resolve(const StorageSearch *storage, const char *path, Reso
                        : mounts_find(&storage->mounts, ret->path);
 }
 
-/* A path that does not exist is left out. If it did when the guest started, it was recorded then. */
-static void add_path(DiskSearch *search, const char *path) {
-        StorageSearch *storage = &search->storage;
-        ResolvedPath file;
-        struct stat st;
+/* By the kernel's name, since any other would have to be looked up among all devices. */
+static bool is_device_local(StorageSearch *storage, dev_t device) {
+        char link[PATH_MAX], path[PATH_MAX];
 
-        const Mount *mount = resolve(storage, path, &file);
+        if (search_link(storage, link, "sys/dev/block/%u:%u", major(device), minor(device)) < 0)
+                return false;
+        (void) snprintf(path, sizeof(path), "/dev%s", strrchr(link, '/') ?: "");
+        return search_path(storage, path);
+}
+
+/* udev may have removed the name of a device that QEMU has open. A device that a definition merely names is often absent. */
+static void add_device(DiskSearch *search, const char *path) {
+        struct stat st = {};
+
+        if (stat(path, &st) < 0 ? search->disk.key.qemu_pid == 0 : !S_ISBLK(st.st_mode))
+                return;
+        search->disk.device = st.st_rdev;
+        add_disk(search, MEDIUM_DEVICE, st.st_rdev != 0 && is_device_local(&search->storage, st.st_rdev),
+                path);
+}
+
+/* A file that does not exist is left out. If it did when the guest started, it was recorded then. */
+static void add_path(DiskSearch *search, const char *path) {
+        ResolvedPath file;
+        const Mount *mount = resolve(&search->storage, path, &file);
+
         if (!mount)
                 return;
-        if (file.type != S_IFBLK && !path_names_device(mount, file.path)) {
-                search->disk.device = mount_device(mount);
-                search->disk.traits.is_leased =
-                        search->is_own_boot_image && has_leased_locks(storage, mount);
-                add_disk(search, medium_of(mount), mount_is_single_host(mount), file.path);
-        } else if (stat(file.path, &st) >= 0 && S_ISBLK(st.st_mode)) {
-                search->disk.device = st.st_rdev;
-                add_disk(search, MEDIUM_DEVICE, search_path(storage, file.path), file.path);
+        if (file.type == S_IFBLK || path_names_device(mount, file.path)) {
+                add_device(search, file.path);
+                return;
         }
+        search->disk.device = mount_device(mount);
+        search->disk.traits.is_leased =
+                search->is_own_boot_image && has_leased_locks(&search->storage, mount);
+        add_disk(search, medium_of(mount), mount_is_single_host(mount), file.path);
 }
 
 /* adapter: a number, or "*" for the disks with this address on all adapters. */
@@ -161,6 +181,9 @@ static void add_servers(DiskSearch *search, const xmlNode *source, const char *p
                                         ?: is_known ? protocols[i].port
                                                     : 0;
                 add_server(search, xml_get(n, "name"), port, port ?: UINT16_MAX);
+                /* The name may have had another address when QEMU connected. */
+                if (port > 0 && !address_parse(xml_get(n, "name"), &(Address){}))
+                        add_server(search, ANY_SERVER, port, port);
         }
         if (is_known && protocols[i].first_other > 0)
                 add_server(search, ANY_SERVER, protocols[i].first_other, protocols[i].last_other);
@@ -232,8 +255,8 @@ static const xmlNode *device_of(const xmlNode *source) {
 }
 
 static uint32_t hash_attributes(uint32_t hash, const xmlNode *element) {
-        static const char *const names[] = { "bus", "dev", "file", "name", "pool", "port", "protocol",
-                "target", "unit", "volume" };
+        static const char *const names[] = { "bus", "cache", "dev", "file", "io", "name", "pool", "port",
+                "protocol", "target", "unit", "volume" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
                 hash = hash32_add(hash32_add(hash, xml_get(element, names[i])), "/");
@@ -244,6 +267,7 @@ static uint32_t hash_source(const xmlNode *source) {
         static const char *const children[] = { "adapter", "address", "host" };
         uint32_t hash = hash_attributes(HASH32_INIT, xml_child(device_of(source), "target"));
 
+        hash = hash_attributes(hash, xml_child(device_of(source), "driver"));
         for (size_t i = 0; i < ELEMENTSOF(children); i++)
                 hash = hash_attributes(hash, xml_child(source, children[i]));
         return hash_attributes(hash, source);

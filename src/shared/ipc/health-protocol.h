@@ -24,6 +24,7 @@ typedef enum MemberCause {
         MEMBER_CAUSE_STATE_UNKNOWN,
         MEMBER_CAUSE_OFF_UNTRUSTED,
         MEMBER_CAUSE_STRAY_PROCESS,
+        MEMBER_CAUSE_PENDING_WRITE,
         MEMBER_CAUSE_MIGRATING,
         MEMBER_CAUSE_MIGRATED_AWAY, /* only the status finds it */
         MEMBER_CAUSE_UNGATED,

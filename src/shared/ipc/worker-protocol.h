@@ -154,6 +154,7 @@ typedef enum Obstacle {
         OBSTACLE_MIGRATING, /* only with CHECK_CHANGE: a migration prevents the proof */
         OBSTACLE_OFF_UNTRUSTED, /* it can be fenced only while it is running */
         OBSTACLE_UNFENCEABLE, /* not even then */
+        OBSTACLE_WRITES, /* of an instance that has stopped */
         N_OBSTACLES,
 } Obstacle;
 
@@ -186,6 +187,7 @@ typedef struct ActReport {
         uint32_t migration; /* WorkerMigration */
         uint8_t recorded; /* the journal has the record */
         uint8_t is_shared; /* DEAD: another host may have its disks */
+        uint8_t is_explained; /* set by the executor: WORKER_UNFINISHED has the message of WORKER_EVENT_WAITING */
         uint8_t was_cut_off; /* set by the executor: the peer has disconnected before its result */
         char proof[WORKER_PROOF_SIZE]; /* FENCE_PROOF: how termination was verified, such as "pidfd" */
 } ActReport;

@@ -73,7 +73,8 @@ void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *re
         record.result = o.result;
         record.proof = result->act.proof;
         if (o.kind != AUDIT_DONE)
-                record.cause = cause_of_failure((WorkerResult) result->result);
+                record.cause = result->act.is_explained ? FENCE_CAUSE_OPERATION
+                                                        : cause_of_failure((WorkerResult) result->result);
         if (request->action == ACTION_REBOOT && result->result == WORKER_OFF_PROVEN)
                 record.interim = result->power == POWER_ON ? "yes" : "no";
         audit_write(a, &record, now_boottime());
