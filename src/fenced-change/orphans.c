@@ -85,6 +85,10 @@ static Orphans end_unanswered(
         return ORPHANS_CUT_OFF;
 }
 
+static bool may_have_moved(const RecordedDisk *disk) {
+        return streq(disk->place, ANY_SERVER) && disk->first_port == disk->last_port;
+}
+
 static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_msg *orphan,
         RtnetlinkBytes attributes, const Address *peer) {
         bool has_data = orphan->idiag_wqueue > 1; /* the FIN counts as one byte */
@@ -97,9 +101,11 @@ static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_m
                 return !has_data                      ? ORPHANS_CUT_OFF
                        : has_packet_below(attributes) ? ORPHANS_SENDING
                                                       : end_unanswered(search, orphan, peer);
-        /* With only a port to go by, a server that answers is as likely to be that of another guest. */
+        /* With only a port to go by, the connection is as likely to be that of another guest. So it counts only for what it has yet to send. If
+         * the disk names its server too, that is only in case it has moved. */
         if (search->servers->n == 0)
-                return has_data && !is_window_full ? ORPHANS_SENDING : ORPHANS_NONE;
+                return has_data && !(is_window_full && may_have_moved(search->disk)) ? ORPHANS_SENDING
+                                                                                     : ORPHANS_NONE;
         return is_window_full || orphan->idiag_wqueue == 0 ? ORPHANS_UNCLOSED : ORPHANS_SENDING;
 }
 

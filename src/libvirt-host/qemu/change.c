@@ -347,7 +347,8 @@ ChangeReply change_domain(
         }
         if (kind == CHANGE_START || kind == CHANGE_RESTART)
                 destroy_await(uuid);
-        bool may_outlast_fence = context->handler && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
+        bool may_outlast_fence =
+                context->handler.exited && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
         _cleanup_close_ __attribute__((unused)) int announcement =
                 may_outlast_fence ? destroy_announce(uuid) : -1;
         _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid);

@@ -2,7 +2,7 @@
 
 /* Real connections, on the loopback device of a network namespace for each test. */
 
-#include "orphans.h"
+#include "servers.h"
 
 #include "scratch.h"
 
@@ -60,7 +60,7 @@ static int end_at(const char *server, uint16_t first_port, uint16_t last_port) {
         RecordedDisk disk = { .first_port = first_port, .last_port = last_port, .target = "vdb" };
 
         COPY_STRING(disk.place, server);
-        return orphans_end(&domain, &disk);
+        return server_end_connections(&domain, &disk);
 }
 
 static int end(const char *server) {
@@ -145,9 +145,30 @@ Test(orphans, an_unnamed_server_is_awaited_only_until_it_has_the_data) {
         size_t size = fill(c.client);
 
         close(c.client);
-        cr_expect_eq(end(ANY_SERVER), 0);
+        cr_expect_eq(end_at(ANY_SERVER, 10000, 11000), 0);
         cr_expect_eq(drain(c.server), size);
+        cr_expect_eq(end_at(ANY_SERVER, 10000, 11000), 1);
+        cr_expect(disk_record_is_empty(&domain, 0));
+}
+
+Test(orphans, the_stalled_server_of_another_guest_is_not_taken_for_one_that_has_moved) {
+        const Connection c = connect_to(SERVER);
+
+        (void) fill(c.client);
+        close(c.client);
         await_end(ANY_SERVER);
+        cr_expect(disk_record_is_empty(&domain, 0));
+}
+
+Test(orphans, a_connection_that_this_host_has_accepted_does_not_count) {
+        _cleanup_close_ int listener = listen_at("127.0.0.3");
+        const Connection c = connect_to(SERVER);
+
+        (void) fill(c.server);
+        close(c.server);
+        cr_expect_eq(end_at(ANY_SERVER, 20000, UINT16_MAX), 1);
+        close(TAKE(listener, -1));
+        cr_expect_eq(end_at(ANY_SERVER, 20000, UINT16_MAX), 0, "control: without the listener");
 }
 
 static Connection leave_write(const char *address) {
@@ -187,6 +208,10 @@ Test(orphans, the_write_to_another_server_survives_an_abort) {
         cr_expect_eq(drain(other.server), 4);
 }
 
+Test(orphans, a_write_to_a_server_that_has_moved_is_aborted) {
+        check_abort(SERVER, ANY_SERVER);
+}
+
 Test(orphans, an_idle_connection_to_a_dead_server_holds_nothing_up) {
         const Connection c = connect_to(SERVER);
 
@@ -213,6 +238,15 @@ Test(orphans, a_server_that_keeps_the_connection_open_is_recorded_as_stalled) {
         cr_expect_str_eq(stalled.target, "vdb");
 }
 
+Test(orphans, a_stalled_server_is_recorded_without_any_orphan) {
+        _cleanup_close_ int listener = listen_at(SERVER);
+        RecordedDisk stalled;
+
+        cr_expect_eq(end(SERVER), 1);
+        cr_assert_eq(disk_record_each(&domain, take_disk, &stalled), 1);
+        cr_expect_eq(stalled.traits.medium, MEDIUM_STALLED_SERVER);
+}
+
 Test(orphans, a_server_that_has_closed_is_not_recorded) {
         const Connection c = connect_to(SERVER);
 
@@ -220,11 +254,11 @@ Test(orphans, a_server_that_has_closed_is_not_recorded) {
         cr_expect_eq(drain(c.server), 0);
         close(c.server);
         cr_expect_eq(end(SERVER), 1);
-        cr_expect(disk_record_is_empty(&domain));
+        cr_expect(disk_record_is_empty(&domain, 0));
 }
 
 static int ask_server(void) {
-        return orphans_ask_server(&(RecordedDisk){ .first_port = 10809, .place = SERVER });
+        return server_has_recovered(&(RecordedDisk){ .first_port = 10809, .place = SERVER });
 }
 
 Test(orphans, a_stalled_server_has_not_answered_although_its_kernel_accepts) {

@@ -50,12 +50,12 @@ static Found find(void) {
 static const char *describe(size_t size) {
         static char text[PATH_MAX];
 
-        disk_record_describe(&domain, text, size);
+        disk_record_describe(&domain, 0, text, size);
         return text;
 }
 
 Test(disk_record, a_domain_without_a_record_has_no_disks) {
-        cr_expect(disk_record_is_empty(&domain));
+        cr_expect(disk_record_is_empty(&domain, 0));
         cr_expect_eq(find().n, 0);
         cr_expect_str_eq(describe(100), "");
 }
@@ -76,7 +76,7 @@ Test(disk_record, a_disk_is_read_as_it_was_recorded) {
         cr_expect(got->first_port == 6800 && got->last_port == UINT16_MAX);
         cr_expect_str_eq(got->target, disk.target);
         cr_expect_str_eq(got->place, disk.place);
-        cr_expect_not(disk_record_is_empty(&domain));
+        cr_expect_not(disk_record_is_empty(&domain, 0));
 }
 
 Test(disk_record, the_first_entry_with_a_key_is_kept) {
@@ -94,20 +94,20 @@ Test(disk_record, a_removal_leaves_other_instances_sources_and_parts) {
                 cr_expect_eq(find().n, ELEMENTSOF(keys) - i);
                 disk_record_remove(&domain, keys[i]);
         }
-        cr_expect(disk_record_is_empty(&domain));
+        cr_expect(disk_record_is_empty(&domain, 0));
 }
 
 Test(disk_record, a_record_belongs_to_a_uuid_in_either_case) {
         add((DiskKey){ 7, 1 }, "vda", "/mnt/a");
         cr_expect_not(disk_record_is_empty(
-                &(QemuDomain){ .uuid = "00000000-0000-4000-8000-0000000000A1", .helpers = DIR_HELPERS }));
+                &(QemuDomain){ .uuid = "00000000-0000-4000-8000-0000000000A1", .helpers = DIR_HELPERS }, 0));
         cr_expect(disk_record_is_empty(
-                &(QemuDomain){ .name = "web1", .uuid = OTHER, .helpers = DIR_HELPERS }));
+                &(QemuDomain){ .name = "web1", .uuid = OTHER, .helpers = DIR_HELPERS }, 0));
 }
 
 Test(disk_record, helpers_and_disks_share_a_directory) {
         cr_assert_eq(helper_record_add(&domain, &(Helper){ .qemu_pid = 7, .pid = 4194305 }), 0);
-        cr_expect(disk_record_is_empty(&domain));
+        cr_expect(disk_record_is_empty(&domain, 0));
         add((DiskKey){ 7, 1 }, "vda", "/mnt/a");
         cr_expect_eq(helper_record_find(&domain, 0, &(pid_t){ 0 }), 0);
         helper_record_prune(&domain);
@@ -122,16 +122,16 @@ Test(disk_record, an_entry_that_cannot_be_understood_counts_as_a_disk) {
         for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
                 cr_assert_eq(symlink(texts[i], scratch_path(UUID "/disk.7.1.0")), 0);
                 cr_expect_eq(disk_record_each(&domain, collect, &(Found){}), -EBADMSG, "%s", texts[i]);
-                cr_expect_not(disk_record_is_empty(&domain), "%s", texts[i]);
+                cr_expect_not(disk_record_is_empty(&domain, 0), "%s", texts[i]);
                 disk_record_remove(&domain, (DiskKey){ 7, 1 });
         }
         scratch_write_text(UUID "/disk.7.1.0", "not a link");
-        cr_expect_not(disk_record_is_empty(&domain));
+        cr_expect_not(disk_record_is_empty(&domain, 0));
 }
 
 Test(disk_record, a_record_that_cannot_be_opened_is_not_empty) {
         scratch_write_text(UUID, "not a directory");
-        cr_expect_not(disk_record_is_empty(&domain));
+        cr_expect_not(disk_record_is_empty(&domain, 0));
         cr_expect_lt(disk_record_add(&domain, &(RecordedDisk){ .target = "vda", .place = "/mnt/a" }), 0);
 }
 
@@ -171,7 +171,7 @@ Test(disk_record, only_the_marked_instance_is_final_until_that_is_forgotten) {
         cr_assert_eq(disk_record_set_final(&domain, 7), 0);
         cr_expect(disk_record_is_final(&domain, 7));
         cr_expect_not(disk_record_is_final(&domain, 8));
-        cr_expect(disk_record_is_empty(&domain));
+        cr_expect(disk_record_is_empty(&domain, 0));
         add((DiskKey){ 7, 1 }, "vda", "/mnt/a");
         disk_record_forget_final(&domain);
         cr_expect_not(disk_record_is_final(&domain, 7));
