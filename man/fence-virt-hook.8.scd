@@ -167,6 +167,12 @@ _/run/fence-virt-hook/job-UUID_
 	The domain's QEMU may exist only for a job of libvirt, such as a snapshot deletion, and so counts neither as a start nor
 	as a stop.
 
+_/run/fence-virt-hook/cleanup-UUID_
+	libvirt is cleaning up after the domain, and so begins no start of it.
+
+_/run/fence-virt-helpers_
+	The helper processes and disks of each domain; see *fenced-change*(8).
+
 # SEE ALSO
 
 *fence-virt*(7), *fence-virt-channels*(5), *fenced-gate*(8)

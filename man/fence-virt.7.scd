@@ -232,8 +232,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Write out of sight*
 	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has acknowledged a write, and executes
-	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if that is still reachable,
-	and if the fence or the hook comes within a minute of QEMU's exit. The host also knows only the disks that libvirt knows. It does not wait for a disk in
+	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if the disk names that server,
+	and no failed path or firewall hides it as well. The host also knows only the disks that libvirt knows. It does not wait for a disk in
 	_<qemu:commandline>_, nor for one that is passed as a descriptor under another path. If the hook is not active, it misses a disk that only the
 	live definition of a crashed guest had.
 
@@ -322,18 +322,19 @@ also holds for a guest that has crashed, or was stopped with *virsh*. Other loca
 :  waits
 
 A fence that waits has killed the guest. The request fails at its deadline, and the reason names the disk. _status_ fails too, and _on_ does not
-start the guest. *Restore the path, or switch the host off.* The fence then ends by itself, a _reboot_ restarts the guest, and the next request succeeds.
+start the guest. *Restore the path, or switch the host off.* The fence then ends by itself, and the next request succeeds. A _reboot_
+that has killed the guest still restarts it.
 
 A QEMU with an image on a file server, even a CD-ROM, cannot exit while that server is away. It counts as exited once none of its threads can run
 again. libvirt can restart the guest only when the server is back.
 
 The boot image on NFS 4 protects itself. Another QEMU cannot open it while the host's lease lasts, and afterwards the server refuses the host's
-writes. That needs a disk without _<shareable/>_, a _hard_ mount without _local\_lock=_, and the default of _nfs.recover\_lost\_locks_. *It does not
-hold for _cache='none'_ or _directsync_ with _io='threads'_, which is the default of _io=_.* The exit then drops the lock while the write is pending, and
+writes. That needs a disk without _<shareable/>_, a _hard_ mount without _local\_lock=_, and the default of _nfs.recover\_lost\_locks_. It does *not*
+hold for _cache='none'_ or _directsync_ with _io='threads'_, which is the default of _io=_. The exit then drops the lock while the write is pending, and
 the client sends the write again without it. Such a fence waits, so use _io='native'_ with those cache modes. Do not copy a backup over the image while
 the old host is cut off, since *cp* ignores the lock.
 
-A network disk's server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection.
+An NBD or iSCSI server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection.
 
 With io_uring, the host cannot tell the fenced guest's requests from those of its other guests. If one of them writes to the same device
 without any pause, the fence waits for a pause.

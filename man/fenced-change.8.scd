@@ -146,7 +146,11 @@ fenced-change writes no data of its own to a disk. It needs:
   disk's server, and whose last two retransmissions got no answer. It logs each. iSCSI, Ceph and GlusterFS refer QEMU to other servers, so
   for those, and for a server that is given by name, the port decides. Without _CONFIG_INET_DIAG_DESTROY_, the fence waits until the
   kernel gives the connection up, after about two minutes.
-- outgoing TCP, to see whether a server that has stalled serves a new connection. It sends no data.
+- outgoing TCP, to see whether the server of a network disk works. It connects once after each exit, and repeatedly if the server has stalled.
+  It sends no data, which the server may log as a failed negotiation.
+
+If a storage is gone for good, its disks stay in the record until the host boots. To give them up, run
+*rm /run/fence-virt-helpers/*_UUID_*/disk.\** with the domain's UUID.
 
 # REBOOT
 

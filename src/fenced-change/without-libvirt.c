@@ -11,6 +11,7 @@
 #include "qemu/change.h"
 #include "qemu/destroy.h"
 #include "qemu/domain-files.h"
+#include "qemu/hook-state.h"
 #include "qemu/labels-xml.h"
 #include "qemu/timed-call.h"
 
@@ -345,7 +346,7 @@ static int write_report(Walk *walk, const char *name, const DomainFile *file, bo
         COPY_STRING(report.name, name);
         COPY_STRING(report.uuid, file->uuid);
         labels_from_domain(file->domain, report.labels);
-        report.is_being_destroyed = destroy_is_pending(file->uuid);
+        report.is_being_destroyed = destroy_is_pending(file->uuid) || hook_sees_cleanup(file->uuid);
         /* QEMU may have crashed, and the worker must know what it has left. */
         if (has_status && !walk->wants_all)
                 (void) destroy_record_helpers(name, file->uuid);

@@ -13,6 +13,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
+#include "qemu/hook-state.h"
 #include "state/files.h"
 #include "writes/disk-record.h"
 #include "writes/disk-search.h"
@@ -236,6 +237,7 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
+        (void) hook_note_cleanup(channels.uuid, streq(phase->operation, "stopped"));
         update_disks(name, channels.uuid, phase);
         r = phase->record ? phase->record(name, channels.uuid) : log_marker_error(name, recorded);
         if (!is_prepare)

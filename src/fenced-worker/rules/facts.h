@@ -137,7 +137,7 @@ typedef struct StatusFacts {
         uint8_t job; /* StatusJob */
         bool is_running; /* and not paused */
         bool is_incoming; /* it may still run on the source of a migration */
-        bool is_being_destroyed; /* a destroy of ours has not returned, so libvirt begins no start */
+        bool is_being_destroyed; /* a destroy of ours or a clean-up has not ended, so libvirt begins no start */
         bool can_signal; /* fenced-change */
         int32_t pid;
 } StatusFacts;

@@ -70,7 +70,7 @@ void observe_status(Observer *o) {
         if (!o->name[0] || reports_read(o->libvirt, o->name, READ_STATUS, &reports) < 0)
                 return;
         const ReportedDomain *reported = reports_find(&reports, o->uuid);
-        /* Without a status there is no report, and only the lookup has told of our destroy. */
+        /* Without a status there is no report, and only the lookup has told of a destroy or clean-up. */
         const DomainReport none = { .is_being_destroyed =
                                             o->reported && o->reported->report.is_being_destroyed };
         take_status(o, reported ? &reported->report : &none, reports.can_signal);

@@ -330,3 +330,24 @@ HookJobFile hook_job_file(const char *uuid) {
         (void) snprintf(file.name, sizeof(file.name), HOOK_JOB_PREFIX "%.36s", uuid);
         return file;
 }
+
+enum { CLEANUP_NAME_SIZE = sizeof("cleanup-") + WIRE_UUID_SIZE };
+
+static const char *cleanup_name(const char *uuid, char ret[static CLEANUP_NAME_SIZE]) {
+        (void) snprintf(ret, CLEANUP_NAME_SIZE, "cleanup-%.36s", uuid);
+        return ret;
+}
+
+int hook_note_cleanup(const char *uuid, bool is_running) {
+        const char *name = cleanup_name(uuid, (char[CLEANUP_NAME_SIZE]){});
+
+        return is_running ? state_touch(DIR_HOOK_RUN, name, 0) : state_remove(DIR_HOOK_RUN, name);
+}
+
+/* A daemon that has died, or has lost the hook, calls no "release". */
+bool hook_sees_cleanup(const char *uuid) {
+        uint64_t usec = state_time(DIR_HOOK_RUN, cleanup_name(uuid, (char[CLEANUP_NAME_SIZE]){}));
+
+        return usec > file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH) && usec <= clock_usec(CLOCK_REALTIME) &&
+               hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
+}

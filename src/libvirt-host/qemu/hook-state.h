@@ -28,6 +28,11 @@ typedef struct HookJobFile {
 
 HookJobFile hook_job_file(const char *uuid);
 
+/* From "stopped" to "release". libvirt removes the domain's status in between, and can then hang on a dead file server. It begins no start
+ * meanwhile. */
+int hook_note_cleanup(const char *uuid, bool is_running);
+bool hook_sees_cleanup(const char *uuid);
+
 typedef struct HookPaths {
         const char *script,
                 *daemon_script; /* what libvirt runs for each domain, and when it starts or reloads */

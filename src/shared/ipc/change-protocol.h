@@ -107,7 +107,7 @@ typedef struct ChangeReply {
 typedef struct DomainReport {
         char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
         uint8_t has_status; /* libvirt has started it, and not cleaned up since */
-        uint8_t is_being_destroyed; /* a destroy of ours has not returned, so libvirt begins no start */
+        uint8_t is_being_destroyed; /* a destroy of ours or a clean-up has not ended, so libvirt begins no start */
         uint8_t is_persistent;
         uint8_t image; /* Presence of a managed save image */
         /* These five come from the status. */

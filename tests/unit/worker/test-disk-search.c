@@ -349,22 +349,24 @@ Test(disk_search, a_boot_image_is_not_guarded_if_the_client_may_recover_lost_loc
 
 /* Servers, pools and host devices */
 
-Test(disk_search, a_server_is_recorded_with_its_port_or_that_of_its_protocol) {
-        EXPECT(NETWORK("nbd", "<host name='nas' port='10810'/>"), "vdb connection nas 10810-10810");
+Test(disk_search, a_server_is_recorded_with_its_port_and_a_name_may_stand_for_any_address) {
+        EXPECT(NETWORK("nbd", "<host name='nas' port='10810'/>"),
+                "vdb connection * 10810-10810; vdb connection nas 10810-10810");
         EXPECT(NETWORK("nbd", "<host name='fd00::9'/>"), "vdb connection fd00::9 10809-10809");
-        EXPECT(NETWORK("nfs", "<host name='nas'/><identity user='+107'/>"), "vdb connection nas 2049-2049");
-        EXPECT(NETWORK("ssh", "<host name='nas'/>"), "vdb connection nas 22-22");
+        EXPECT(NETWORK("nfs", "<host name='nas'/><identity user='+107'/>"),
+                "vdb connection * 2049-2049; vdb connection nas 2049-2049");
+        EXPECT(NETWORK("ssh", "<host name='nas'/>"), "vdb connection * 22-22; vdb connection nas 22-22");
         cr_expect_not(may_halt());
 }
 
 Test(disk_search, an_unknown_protocol_without_a_port_may_use_any) {
         EXPECT(NETWORK("sheepdog", "<host name='a' port='7000'/><host name='b'/>"),
-                "vdb connection a 7000-7000; vdb connection b 0-65535");
+                "vdb connection * 7000-7000; vdb connection a 7000-7000; vdb connection b 0-65535");
 }
 
 Test(disk_search, a_server_that_refers_qemu_to_others_stands_for_their_ports) {
-        EXPECT(NETWORK("iscsi", "<host name='san' port='3261'/>"),
-                "vdb connection * 3260-3260; vdb connection san 3261-3261");
+        EXPECT(NETWORK("iscsi", "<host name='10.0.0.9' port='3261'/>"),
+                "vdb connection * 3260-3260; vdb connection 10.0.0.9 3261-3261");
         EXPECT(NETWORK("rbd", "<host name='mon1' port='6789'/><host name='mon2'/>"),
                 "vdb connection * 6800-7568");
         EXPECT(NETWORK("rbd", "<config file='/etc/ceph/ceph.conf'/>"), "vdb connection * 6800-7568");
@@ -401,8 +403,8 @@ Test(disk_search, the_exit_does_not_await_the_commands_of_a_scsi_host_device) {
         EXPECT(SCSI_HOSTDEV("4", "") SCSI_HOSTDEV("15", ""),
                 "hostdev device /dev/sde unawaited; hostdev device /dev/sdf unawaited");
         EXPECT(SCSI_HOSTDEV("4", "<readonly/>"), "");
-        EXPECT("<hostdev mode='subsystem' type='scsi'><source protocol='iscsi' name='iqn.2020-01.example:t/1'><host name='san' port='3260'/></source></hostdev>",
-                "hostdev connection * 3260-3260; hostdev connection san 3260-3260");
+        EXPECT("<hostdev mode='subsystem' type='scsi'><source protocol='iscsi' name='iqn.2020-01.example:t/1'><host name='10.0.0.9' port='3260'/></source></hostdev>",
+                "hostdev connection * 3260-3260; hostdev connection 10.0.0.9 3260-3260");
 }
 
 #define PCI_ADDRESS "<address domain='0x0000' bus='0x05' slot='0x00' function='0x0'/>"

@@ -162,7 +162,7 @@ Test(rules, writes_that_cannot_be_observed_are_reported_with_the_error) {
 
         cause_describe(CAUSE_WRITES_UNKNOWN,
                 &(CauseDetails){ .disks = "vdb (/dev/sde)", .error = "no helper" }, text);
-        cr_expect_str_eq(text, "The guest has stopped, but its writes may not have ended: no helper");
+        cr_expect_str_eq(text, "QEMU has stopped, but its writes may not have ended: no helper");
 }
 
 Test(rules, a_domain_is_already_on_only_with_a_process) {
