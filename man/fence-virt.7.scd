@@ -232,7 +232,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Write out of sight*
 	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has acknowledged a write, and executes
-	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if the disk names that server,
+	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if the disk names its present address,
 	and no failed path or firewall hides it as well. The host also knows only the disks that libvirt knows. It does not wait for a disk in
 	_<qemu:commandline>_, nor for one that is passed as a descriptor under another path. If the hook is not active, it misses a disk that only the
 	live definition of a crashed guest had.
@@ -334,7 +334,8 @@ hold for _cache='none'_ or _directsync_ with _io='threads'_, which is the defaul
 the client sends the write again without it. Such a fence waits, so use _io='native'_ with those cache modes. Do not copy a backup over the image while
 the old host is cut off, since *cp* ignores the lock.
 
-An NBD or iSCSI server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection.
+An NBD or iSCSI server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection. So let
+the server accept more clients than use it, as with *qemu-nbd --shared=0*.
 
 With io_uring, the host cannot tell the fenced guest's requests from those of its other guests. If one of them writes to the same device
 without any pause, the fence waits for a pause.

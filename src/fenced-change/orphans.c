@@ -15,6 +15,7 @@
 
 enum {
         UNANSWERED_RETRIES = 2, /* one lost packet does not make a server unreachable */
+        ISCSI_PORT = 3260,
         TIMER_WINDOW_PROBE = 4, /* idiag_timer in sock_diag(7) */
 };
 
@@ -85,8 +86,9 @@ static Orphans end_unanswered(
         return ORPHANS_CUT_OFF;
 }
 
-static bool may_have_moved(const RecordedDisk *disk) {
-        return streq(disk->place, ANY_SERVER) && disk->first_port == disk->last_port;
+/* Few iSCSI servers redirect, and many hosts use several. One that is merely slow is therefore taken for that of another guest. */
+static bool is_for_redirection(const RecordedDisk *disk) {
+        return streq(disk->place, ANY_SERVER) && disk->first_port == ISCSI_PORT;
 }
 
 static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_msg *orphan,
@@ -101,11 +103,10 @@ static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_m
                 return !has_data                      ? ORPHANS_CUT_OFF
                        : has_packet_below(attributes) ? ORPHANS_SENDING
                                                       : end_unanswered(search, orphan, peer);
-        /* With only a port to go by, the connection is as likely to be that of another guest. So it counts only for what it has yet to send. If
-         * the disk names its server too, that is only in case it has moved. */
+        /* With only a port to go by, the connection is as likely to be that of another guest. So it counts only for what it has yet to send. */
         if (search->servers->n == 0)
-                return has_data && !(is_window_full && may_have_moved(search->disk)) ? ORPHANS_SENDING
-                                                                                     : ORPHANS_NONE;
+                return has_data && !(is_window_full && is_for_redirection(search->disk)) ? ORPHANS_SENDING
+                                                                                         : ORPHANS_NONE;
         return is_window_full || orphan->idiag_wqueue == 0 ? ORPHANS_UNCLOSED : ORPHANS_SENDING;
 }
 

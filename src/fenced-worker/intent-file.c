@@ -61,6 +61,7 @@ static void remove_expired_files(void) {
                 if (is_idle && !is_recent && !start_lock_is_in_use(uuid)) {
                         remove_marker(uuid, UNDELIVERED_SUFFIX);
                         remove_marker(uuid, REPLIED_SUFFIX);
+                        remove_marker(uuid, DELAYED_SUFFIX);
                         remove_marker(uuid, START_LOCK_SUFFIX);
                         (void) state_remove(DIR_INTENTS, uuid);
                 }
@@ -205,6 +206,21 @@ static bool reply_is_lost(const IntentRecord *record) {
         uint64_t sent_usec = state_read_number(DIR_INTENTS, name);
         return (sent_usec > record->dead_usec ? sent_usec : record->dead_usec) + INTENT_UNDELIVERED_USEC >=
                now_boottime();
+}
+
+void intent_set_delayed(const char *uuid, bool is_delayed) {
+        if (is_delayed)
+                (void) write_marker(uuid, DELAYED_SUFFIX);
+        else
+                remove_marker(uuid, DELAYED_SUFFIX);
+}
+
+bool intent_is_delayed(const char *uuid) {
+        char name[MARKER_NAME_SIZE];
+
+        static_assert(sizeof(DELAYED_SUFFIX) <= sizeof(UNDELIVERED_SUFFIX), "see MARKER_NAME_SIZE");
+        marker_name(uuid, DELAYED_SUFFIX, name);
+        return state_exists(DIR_INTENTS, name);
 }
 
 uint64_t intent_reply_time(const IntentFile *intent) {

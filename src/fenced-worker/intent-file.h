@@ -44,6 +44,10 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
 /* The reply to the last kill is about to be sent. Unless it has been delivered before, INTENT_UNDELIVERED_USEC begins anew. */
 void intent_renew_undelivered(const char *uuid);
 
+/* A kill that waits for a write ends long after its QEMU, and anyone may start the domain in between. So it answers no other request. */
+void intent_set_delayed(const char *uuid, bool is_delayed);
+bool intent_is_delayed(const char *uuid);
+
 /* When the last kill was first reported to a requester (CLOCK_BOOTTIME). The time of the kill if that is unknown. */
 uint64_t intent_reply_time(const IntentFile *intent);
 

@@ -79,8 +79,10 @@ static ActionOutcome begin_kill(KillActions *actions, const KillProgress *progre
                 return OUTCOME_REFUSED;
         safe_close(o->target.pidfd);
         o->target = TAKE(o->emulator, (OpenInstance){ .pidfd = -1 });
-        if (is_first_target)
+        if (is_first_target) {
                 actions->intent->content.only_here = false;
+                intent_set_delayed(actions->intent->uuid, false);
+        }
         record_intent(
                 actions, progress); /* now: a restarted executor must see that this domain is being fenced */
         observer_record_disks(o);

@@ -189,8 +189,8 @@ static bool outlives_off(const IntentRecord *record, const FenceRequest *request
 static int switch_off(Libvirt *libvirt, Job *job, IntentFile *intent, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
         const IntentRecord *record = &intent->content;
-        bool died_after_request =
-                record->dead_usec > request->received_usec && streq(record->uri, libvirt->uri);
+        bool died_after_request = record->dead_usec > request->received_usec &&
+                                  streq(record->uri, libvirt->uri) && !intent_is_delayed(intent->uuid);
 
         if (intent_is_repeated(record, libvirt->uri, request))
                 return reply_already_fenced(job, record);

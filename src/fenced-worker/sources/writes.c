@@ -82,6 +82,7 @@ static ChangeReply await_writes(Observer *o, ReadDepth depth) {
         observer_explain_wait(o, CAUSE_WRITES_PENDING);
         if (!o->job->granted)
                 return ask_for_writes(o, depth, usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC));
+        intent_set_delayed(o->uuid, true);
         while ((reply = ask_for_writes(o, depth, JOB_FINISH_USEC)).error != 0)
                 (void) loop_wait(
                         -1, NULL, now_monotonic() + BRIEF_USEC); /* fenced-change may have been stopped */

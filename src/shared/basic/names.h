@@ -36,6 +36,7 @@
 #define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
 #define UNDELIVERED_SUFFIX   ".unheard" /* in INTENT_LOG_DIR: the result was not delivered yet */
 #define REPLIED_SUFFIX       ".replied" /* there: when it was first sent (CLOCK_BOOTTIME), once it is delivered */
+#define DELAYED_SUFFIX       ".delayed" /* there: the last kill has waited for a write after the exit */
 #define CHANNELS_PATH        CONFDIR "/channels.conf" /* read by the hook */
 #define AMQP_CONF            CONFDIR "/amqp.conf" /* contains a password */
 #define AMQP_KEY             CONFDIR "/keys/amqp.key" /* authenticates peer messages */

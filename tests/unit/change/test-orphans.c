@@ -32,11 +32,13 @@ static void set_up(void) {
 
 TestSuite(orphans, .init = set_up, .fini = scratch_tear_down, .timeout = 60);
 
+static const char *server_port = "10809";
+
 static int listen_at(const char *address) {
         const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM };
         struct addrinfo *a;
 
-        cr_assert_eq(getaddrinfo(address, "10809", &hints, &a), 0);
+        cr_assert_eq(getaddrinfo(address, server_port, &hints, &a), 0);
         int fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
         cr_assert(bind(fd, a->ai_addr, a->ai_addrlen) == 0 && listen(fd, 1) == 0, "%s: %s", address,
                 strerror(errno));
@@ -145,18 +147,21 @@ Test(orphans, an_unnamed_server_is_awaited_only_until_it_has_the_data) {
         size_t size = fill(c.client);
 
         close(c.client);
-        cr_expect_eq(end_at(ANY_SERVER, 10000, 11000), 0);
+        cr_expect_eq(end(ANY_SERVER), 0);
         cr_expect_eq(drain(c.server), size);
-        cr_expect_eq(end_at(ANY_SERVER, 10000, 11000), 1);
+        cr_expect_eq(end(ANY_SERVER), 1);
         cr_expect(disk_record_is_empty(&domain, 0));
 }
 
-Test(orphans, the_stalled_server_of_another_guest_is_not_taken_for_one_that_has_moved) {
+Test(orphans, the_stalled_iscsi_server_of_another_guest_does_not_count) {
+        server_port = "3260";
         const Connection c = connect_to(SERVER);
 
         (void) fill(c.client);
         close(c.client);
-        await_end(ANY_SERVER);
+        while (end_at(ANY_SERVER, 3260, 3260) == 0)
+                ;
+        cr_expect_eq(end_at(ANY_SERVER, 3259, 3261), 0, "control: the connection is still there");
         cr_expect(disk_record_is_empty(&domain, 0));
 }
 
