@@ -50,9 +50,9 @@ successor_writes() { printf S | dd of="$1" bs=1 seek=4096 conv=notrunc status=no
 last_writer() { dd if="$1" bs=1 skip=4096 count=1 status=none | tr -d '\0'; }
 was_last() { [ "$(last_writer "$1")" = "$2" ]; }
 
-# Makes $rows/NAME: "stored" is the server's file, and "disk" has the resolved path on the host.
+# Makes $rows/NAME: "stored" is the server's file, and "disk" has the path on the host.
 row_up() { # NAME MODE KIND VOLUME
-        mkdir -p "$rows/$1" && ln -s "$(stored "$3" "$4")" "$rows/$1/stored" && realpath "$(disk "$3" "$4")" >"$rows/$1/disk" &&
+        mkdir -p "$rows/$1" && ln -s "$(stored "$3" "$4")" "$rows/$1/stored" && disk "$3" "$4" >"$rows/$1/disk" &&
                 node_up "$1" "$2" "$(disk "$3" "$4")" && guest_writes "$1" 1 B -f && retry 10 was_last "$rows/$1/stored" B
 }
 
