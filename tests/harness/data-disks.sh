@@ -5,15 +5,18 @@
 #   nbd, nbd-name   QEMU's own NBD client, with the address or the name of the host "san". Each disk has a server and a port of its own
 #   iscsi           QEMU's own iSCSI client. All disks are LUNs of one target on that host
 #   loop            a block device, whose backing file is on the FUSE mount /mnt/filer
+#   loop-link       the same, by a link in /dev/disk/by-id that has the disk's name
 #   loop-held       the same, which another process holds open, so that QEMU's close does not flush it
 #   fuse            an image on /mnt/filer
 #   fuse-relay      an image on a FUSE mount of its own, whose server accepts a request and then waits for /mnt/filer
 #
-#   san_up                         boots "san". Call it before the other hosts boot, so that they know its name
-#   fuse_up HOST                   mounts /mnt/filer, which the last four kinds need
+#   san_up, server_up NAME         boots "san", or another such host. Call it before the other hosts boot, so that they know its name
+#   iscsi_host=NAME                the host of the iSCSI disks that are made from now on [san]
+#   fuse_up HOST                   mounts /mnt/filer, which the last five kinds need
 #   disk_make HOST KIND NAME       sets ${disk_file[NAME]} to the file with the disk's bytes, as a path here, and ${disk_source[NAME]} to
 #                                  its name in a domain's XML
 #   disk_xml NAME IO CACHE         prints the disk as vdb, with the alias ua-data
+#   disk_bus=scsi                  makes that sdb, for the commands below too. A paused guest can give up only such a disk [virtio]
 #   teardown_xml                   prints the element of a domain that turns on QEMU's asynchronous teardown
 #   write_command DOMAIN BYTE [BLOCK]   prints the command of virsh with which the domain, even if paused, submits a write of 4 KiB [block 1]
 #   flush_command DOMAIN           prints the one that waits for that write, and takes it from the page cache to the disk
@@ -24,13 +27,17 @@
 
 declare -A disk_file=() disk_source=() disk_type=() disk_element=()
 iscsi_target=iqn.2020-01.org.fence-virt:san
-n_exports=0
+disk_bus=virtio iscsi_host=san n_exports=0
+
+server_up() {
+        boot "$1"
+        host "$1" systemd-run -q --unit=san-iscsi tgtd -f
+        wait_until 20 host "$1" tgtadm --lld iscsi --op new --mode target --tid 1 -T $iscsi_target || die "tgtd does not start"
+        host "$1" tgtadm --lld iscsi --op bind --mode target --tid 1 -I ALL || die "tgtd accepts no initiators"
+}
 
 san_up() {
-        boot san
-        host san systemd-run -q --unit=san-iscsi tgtd -f
-        wait_until 20 host san tgtadm --lld iscsi --op new --mode target --tid 1 -T $iscsi_target || die "tgtd does not start"
-        host san tgtadm --lld iscsi --op bind --mode target --tid 1 -I ALL || die "tgtd accepts no initiators"
+        server_up san
 }
 
 # Without extended attributes. Otherwise the kernel asks for one before each write, and a stalled server never gets the write itself.
@@ -58,9 +65,9 @@ export_nbd() { # NAME SERVER
 
 export_iscsi() { # NAME
         local lun=$((++n_exports))
-        host san tgtadm --lld iscsi --op new --mode logicalunit --tid 1 --lun $lun -b "/srv/$1.img" || die "tgtd does not serve $1"
+        host "$iscsi_host" tgtadm --lld iscsi --op new --mode logicalunit --tid 1 --lun $lun -b "/srv/$1.img" || die "tgtd does not serve $1"
         disk_source[$1]=$iscsi_target/$lun
-        disk_element[$1]="<source protocol='iscsi' name='${disk_source[$1]}'><host name='$(address san)'/></source>"
+        disk_element[$1]="<source protocol='iscsi' name='${disk_source[$1]}'><host name='$(address "$iscsi_host")'/></source>"
 }
 
 # Loop devices belong to the machine, so another lab may take the free one first.
@@ -72,9 +79,16 @@ attach_loop() { # HOST NAME
                 losetup "$device" "$0" && echo "$device"' "/mnt/filer/$2.img")
 }
 
+link_device() { # HOST NAME
+        host "$1" mkdir -p /dev/disk/by-id
+        host "$1" ln -s "${disk_source[$2]}" "/dev/disk/by-id/$2" || die "no link for $2"
+        disk_source[$2]=/dev/disk/by-id/$2
+}
+
 disk_make() {
         local server=$1 directory=/srv/filer label="<seclabel model='dac' relabel='no'/>"
-        [[ $2 != @(nbd*|iscsi) ]] || server=san directory=/srv
+        [[ $2 != nbd* ]] || server=san directory=/srv
+        [ "$2" != iscsi ] || server=$iscsi_host directory=/srv
         disk_file[$3]=$(root_of "$server")$directory/$3.img
         truncate -s 1M "${disk_file[$3]}" || die "cannot make the disk $3"
         chmod 0666 "${disk_file[$3]}"
@@ -83,10 +97,11 @@ disk_make() {
         nbd) export_nbd "$3" "$(address san)" ;;
         nbd-name) export_nbd "$3" san ;;
         iscsi) export_iscsi "$3" ;;
-        loop | loop-held)
+        loop | loop-link | loop-held)
                 wait_until 10 attach_loop "$1" "$3" || die "no loop device for $3"
                 at_exit host "$1" losetup -d "${disk_source[$3]}"
-                [ "$2" = loop ] || host "$1" systemd-run -q --unit="hold-$3" -p "StandardInput=file:${disk_source[$3]}" --service-type=exec sleep inf
+                [ "$2" != loop-held ] || host "$1" systemd-run -q --unit="hold-$3" -p "StandardInput=file:${disk_source[$3]}" --service-type=exec sleep inf
+                [ "$2" != loop-link ] || link_device "$1" "$3"
                 disk_type[$3]=block disk_element[$3]="<source dev='${disk_source[$3]}'>$label</source>"
                 ;;
         fuse | fuse-relay)
@@ -102,8 +117,10 @@ disk_make() {
 }
 
 disk_xml() {
+        local target=vdb
+        [ $disk_bus = virtio ] || target=sdb
         echo "<disk type='${disk_type[$1]}' device='disk'><driver name='qemu' type='raw' io='$2' cache='$3'/>${disk_element[$1]}" \
-                "<target dev='vdb' bus='virtio'/><shareable/><alias name='ua-data'/></disk>"
+                "<target dev='$target' bus='$disk_bus'/><shareable/><alias name='ua-data'/></disk>"
 }
 
 # libvirt has an element for it only since 9.6, and QEMU 8.1 renamed the option.
@@ -114,7 +131,9 @@ teardown_xml() {
 }
 
 io_command() { # DOMAIN WORD...
-        echo "qemu-monitor-command --hmp $1 'qemu-io -d /machine/peripheral/ua-data/virtio-backend \"${*:2}\"'"
+        local device=/machine/peripheral/ua-data/virtio-backend
+        [ $disk_bus = virtio ] || device=ua-data
+        echo "qemu-monitor-command --hmp $1 'qemu-io -d $device \"${*:2}\"'"
 }
 
 write_command() {

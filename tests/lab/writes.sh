@@ -22,6 +22,8 @@
 #     judge_rows                   the storage returns; checks the disks and the next fence, and removes the domains
 #   guest_start DOMAIN DISK [IO CACHE [MADE]]   starts such a domain without a row
 #   guest_writes DOMAIN DISK BYTE [BLOCK]       succeeds once that write is on the disk
+#   port_of DOMAIN, has_no_connection DOMAIN    the port of a row's NBD server; succeeds once h1 has forgotten the connection to it
+#   fill_window DOMAIN, has_full_window         leaves writes for a stopped server in h1; succeeds once a closed connection holds such
 #   request ACTION DOMAIN [SECONDS]             prints the agent's exit status
 . "$(dirname "${BASH_SOURCE[0]}")/truth.sh"
 . "$top/tests/harness/data-disks.sh"
@@ -44,9 +46,9 @@ writes_up() {
         fi
 }
 
-# A round fences more guests, in a minute and at once, than the limits allow. The timeout must be below the agent's.
+# A round fences more guests in a minute than the limits allow. The timeout must be below the agent's.
 serve() {
-        fencing_up "$@" '[Executor]' OperationTimeoutSec=$((PATIENCE - 5)) WorkersMax=32 '[Limits]' FencesPerMinute{Requester,Key,Host}=0
+        fencing_up "$@" '[Executor]' OperationTimeoutSec=$((PATIENCE - 5)) '[Limits]' FencesPerMinute{Requester,Key,Host}=0
 }
 
 request() {
@@ -65,6 +67,7 @@ guest_start() {
                 disk='' start+="; attach-device --live $1 /run/$1-disk.xml"
                 ;;
         esac
+        [ "$disk_bus" = virtio ] || disk+="<controller type='scsi' model='virtio-scsi'/>"
         domain_put h1 "$1" "$(uuid "$1")" "$disk"
         host h1 virsh -q "$start" >/dev/null || die "cannot start $1"
 }
@@ -116,6 +119,19 @@ submit_write() { # DOMAIN
         host h1 timeout 5 virsh -q "$(write_command "$1" aa)" >/dev/null
 }
 
+# Submits more than the kernel of a stopped server takes.
+fill_window() { # DOMAIN
+        local i commands=
+        for i in {1..60}; do
+                commands+="$(io_command "$1" aio_write -q -P 0xaa $(((i % 15 + 1) * 65536)) 65536);"
+        done
+        host h1 timeout 20 virsh -q "$commands" >/dev/null
+}
+
+has_full_window() {
+        host h1 ss -Htno state fin-wait-1 dst "$(address san)" | grep -q persist
+}
+
 write_first() { # DOMAIN
         guest_writes "$1" "data-$1" 11
 }
@@ -157,6 +173,14 @@ fence_row() { # DOMAIN
 
 fence_rows() {
         for_each_row fence_row
+}
+
+port_of() { # DOMAIN
+        grep -oP "port='\K[0-9]+" <<<"${disk_element[data-$1]}"
+}
+
+has_no_connection() { # DOMAIN
+        prints_nothing host h1 ss -Htn state connected dst "$(address san)" dport = "$(port_of "$1")"
 }
 
 # A FIN counts as one byte.
