@@ -42,9 +42,7 @@ print_row() { # NAME OUTCOME
         esac
 }
 
-on_healthy_export VM_TIMEOUT=2400 # one command starts or fences a dozen guests
-
-storage() { # KIND
+on_healthy_storage() { # KIND
         local rows mode event outcome
         rows=$(storage "healthy_rows $1") || die "$1: the rows on healthy storage cannot run: $rows"
         while read -r mode event outcome; do
@@ -53,9 +51,7 @@ storage() { # KIND
         done <<<"$rows"
 }
 
-on_dead_export VM_TIMEOUT=2400 # one command starts or fences a dozen guests
-
-storage() { # KIND
+on_dead_storage() { # KIND
         local rows name status seconds mode event outcome named next
         storage "fail_path $1" >&2 || die "$1: no writes are pending"
         rows=$(storage "ask_while_dead $1") || die "$1: the requests do not end: $rows"
