@@ -4,6 +4,7 @@
 
 #include "basic/log.h"
 #include "basic/netlink-dump.h"
+#include "basic/wait.h"
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
@@ -12,6 +13,8 @@
 
 /* We have sent our FIN, and the server has not closed its side or not acknowledged ours. */
 #define CLOSING_STATES (1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSING | 1U << TCP_LAST_ACK)
+/* The kernel drops the packets for a neighbor after three unanswered requests, a second apart. */
+#define ARP_ROUND_USEC (4 * USEC_PER_SEC)
 
 enum {
         UNANSWERED_RETRIES = 2, /* one lost packet does not make a server unreachable */
@@ -25,6 +28,7 @@ typedef struct OrphanSearch {
         const Servers *servers;
         bool is_listening[UINT16_MAX + 1]; /* by port; the kernel lists those sockets first */
         Orphans found;
+        bool has_queued_packet;
         Address unclosed;
 } OrphanSearch;
 
@@ -68,7 +72,7 @@ static int abort_orphan(const struct inet_diag_msg *orphan) {
         return netlink_change(NETLINK_SOCK_DIAG, &request.h);
 }
 
-/* A packet that waits for ARP or for the network card would survive the abort. */
+/* A packet that waits for ARP survives the abort. */
 static bool has_packet_below(RtnetlinkBytes attributes) {
         uint32_t memory[SK_MEMINFO_WMEM_ALLOC + 1];
 
@@ -76,13 +80,14 @@ static bool has_packet_below(RtnetlinkBytes attributes) {
                memory[SK_MEMINFO_WMEM_ALLOC] > 0;
 }
 
-static Orphans end_unanswered(
-        const OrphanSearch *search, const struct inet_diag_msg *orphan, const Address *peer) {
+static Orphans end_unanswered(OrphanSearch *search, const struct inet_diag_msg *orphan,
+        RtnetlinkBytes attributes, const Address *peer) {
         if (abort_orphan(orphan) < 0)
                 return ORPHANS_SENDING;
         log_notice(
                 "Aborted a closed connection to %s port %u, which could still have delivered writes of domain %s to its disk %s",
                 address_format(peer).text, address_port(peer), search->qemu->uuid, search->disk->target);
+        search->has_queued_packet = search->has_queued_packet || has_packet_below(attributes);
         return ORPHANS_CUT_OFF;
 }
 
@@ -91,7 +96,7 @@ static bool is_for_redirection(const RecordedDisk *disk) {
         return streq(disk->place, ANY_SERVER) && disk->first_port == ISCSI_PORT;
 }
 
-static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_msg *orphan,
+static Orphans judge_orphan(OrphanSearch *search, const struct inet_diag_msg *orphan,
         RtnetlinkBytes attributes, const Address *peer) {
         bool has_data = orphan->idiag_wqueue > 1; /* the FIN counts as one byte */
         bool has_server_closed = orphan->idiag_state == TCP_CLOSING || orphan->idiag_state == TCP_LAST_ACK;
@@ -100,9 +105,7 @@ static Orphans judge_orphan(const OrphanSearch *search, const struct inet_diag_m
         if (!has_data && has_server_closed)
                 return ORPHANS_NONE;
         if (orphan->idiag_retrans >= UNANSWERED_RETRIES)
-                return !has_data                      ? ORPHANS_CUT_OFF
-                       : has_packet_below(attributes) ? ORPHANS_SENDING
-                                                      : end_unanswered(search, orphan, peer);
+                return has_data ? end_unanswered(search, orphan, attributes, peer) : ORPHANS_CUT_OFF;
         /* With only a port to go by, the connection is as likely to be that of another guest. So it counts only for what it has yet to send. */
         if (search->servers->n == 0)
                 return has_data && !(is_window_full && is_for_redirection(search->disk)) ? ORPHANS_SENDING
@@ -143,6 +146,8 @@ int orphans_end(
                 if (r < 0)
                         return r;
         }
+        if (search.has_queued_packet)
+                sleep_usec(ARP_ROUND_USEC);
         if (search.found == ORPHANS_UNCLOSED)
                 *ret_peer = search.unclosed;
         return (int) search.found;

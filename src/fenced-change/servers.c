@@ -45,7 +45,8 @@ static int record_stalled(const QemuDomain *qemu, const RecordedDisk *disk, cons
         stalled.first_port = stalled.last_port = address_port(server);
         COPY_STRING(stalled.place, address_format(server).text);
         stalled.key.part = hash32_add(HASH32_INIT + stalled.first_port, stalled.place);
-        return disk_record_add(qemu, &stalled);
+        /* An administrator may have given the disk up meanwhile. */
+        return disk_record_has(qemu, disk->key) ? disk_record_add(qemu, &stalled) : 0;
 }
 
 static Servers find_servers(const RecordedDisk *disk) {

@@ -455,9 +455,17 @@ static void operation_end(Operation *op, const WorkerEvent *result) {
 static void on_task_done(
         Task *task, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {
         Operation *op = userdata;
+        WorkerEvent explained = *result;
 
+        /* The deadline of a task without a grant says only that it has passed. */
+        if (op->why_waiting[0] && !task->granted &&
+                (result->result == WORKER_FAILED || result->result == WORKER_UNREACHABLE) &&
+                event_now(op->backend->event) >= op->request.deadline_usec) {
+                explained.result = WORKER_FAILED;
+                COPY_STRING(explained.message, op->why_waiting);
+        }
         op->task = NULL;
-        operation_end(op, result);
+        operation_end(op, &explained);
 }
 
 static int submit_task(Operation *op) {

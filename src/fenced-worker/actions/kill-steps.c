@@ -136,6 +136,8 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
         const ChangeReply reply =
                 is_quiet ? libvirt_kill_quiet(o->libvirt, o->uuid, kind, now_monotonic() + QUIET_KILL_USEC)
                          : libvirt_change(o->libvirt, o->uuid, kind);
+        if (is_quiet && reply.error != 0)
+                observer_explain_wait(o, CAUSE_NOT_EXITED);
         switch (reply.error) {
         case 0:
                 return reply.detail == CHANGE_EXITED ? OUTCOME_EXITED : OUTCOME_DONE;

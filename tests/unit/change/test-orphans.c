@@ -62,7 +62,10 @@ static int end_at(const char *server, uint16_t first_port, uint16_t last_port) {
         RecordedDisk disk = { .first_port = first_port, .last_port = last_port, .target = "vdb" };
 
         COPY_STRING(disk.place, server);
-        return server_end_connections(&domain, &disk);
+        cr_assert_eq(disk_record_add(&domain, &disk), 0);
+        int r = server_end_connections(&domain, &disk);
+        disk_record_remove(&domain, disk.key);
+        return r;
 }
 
 static int end(const char *server) {
