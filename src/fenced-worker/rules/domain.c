@@ -14,7 +14,7 @@ static Knowledge unknown(Cause cause) {
 }
 
 Cause domain_write_obstacle(Evaluation *e) {
-        static const Cause causes[_WRITES_MAX] = {
+        static const Cause causes[N_WRITES] = {
                 [WRITES_UNKNOWN] = CAUSE_WRITES_UNKNOWN,
                 [WRITES_PENDING] = CAUSE_WRITES_PENDING,
                 [WRITES_ENDED] = CAUSE_NONE,

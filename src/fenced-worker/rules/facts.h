@@ -184,7 +184,7 @@ typedef enum Writes {
         WRITES_UNKNOWN = 0,
         WRITES_PENDING, /* one may still arrive */
         WRITES_ENDED,
-        _WRITES_MAX,
+        N_WRITES,
 } Writes;
 
 /* The QEMU of the instance that a kill is about. */

@@ -90,7 +90,7 @@ static const char *const processes[_PROCESSES_MAX] = { [PROCESSES_UNKNOWN] = "un
         [PROCESSES_NONE] = "none",
         [PROCESSES_RUNNING] = "running",
         [PROCESSES_EXITING] = "exiting" };
-static const char *const writes[_WRITES_MAX] = {
+static const char *const writes[N_WRITES] = {
         [WRITES_UNKNOWN] = "unknown", [WRITES_PENDING] = "pending", [WRITES_ENDED] = "ended"
 };
 static const char *const targets[_TARGET_STATE_MAX] = { [TARGET_UNIDENTIFIED] = "unidentified",

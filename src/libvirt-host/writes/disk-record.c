@@ -76,7 +76,7 @@ static int parse_entry(const char *text, RecordedDisk *disk) {
         if (sscanf(text, "%u %u %u %u %u %" SCNu64 " %" SCNu16 " %" SCNu16 " %31s %n", &medium, &is_direct,
                     &is_awaited, &uid, &gid, &device, &disk->first_port, &disk->last_port, disk->target,
                     &n) != 9 ||
-                medium >= _MEDIUM_MAX)
+                medium >= N_MEDIA)
                 return -EBADMSG;
         disk->traits = (DiskTraits){ (DiskMedium) medium, .is_direct = is_direct, .is_awaited = is_awaited };
         disk->uid = uid;

@@ -13,7 +13,7 @@ typedef enum DiskMedium {
         MEDIUM_CONNECTION, /* QEMU or nbdkit is the client of a storage server */
         MEDIUM_STALLED_SERVER, /* one that has not closed such a connection */
         MEDIUM_OTHER, /* a device that QEMU passes through, or a directory */
-        _MEDIUM_MAX,
+        N_MEDIA,
 } DiskMedium;
 
 typedef struct DiskTraits {

@@ -11,7 +11,7 @@ static void expect(DiskTraits disk, WriteEnd after_exit, WriteEnd after_halt) {
                 write_end_of(disk, false));
 }
 
-enum { N_COMBINATIONS = _MEDIUM_MAX << 5 };
+enum { N_COMBINATIONS = N_MEDIA << 5 };
 
 static DiskTraits combination(unsigned i) {
         return (DiskTraits){ (DiskMedium) (i >> 5), .is_private = i & 1, .is_direct = i & 2,

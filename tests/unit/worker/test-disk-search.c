@@ -128,7 +128,7 @@ typedef struct Entries {
 
 /* TARGET MEDIUM PLACE [PORTS] [direct] [unawaited]; the last two only for what the kernel writes */
 static int add_entry(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
-        static const char *const media[_MEDIUM_MAX] = { "network-fs", "device-fs", "fuse", "device",
+        static const char *const media[N_MEDIA] = { "network-fs", "device-fs", "fuse", "device",
                 "connection", "stalled", "other" };
         Entries *entries = userdata;
         char detail[32] = "";
