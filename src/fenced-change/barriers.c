@@ -98,8 +98,10 @@ int barrier_device_idle(const RecordedDisk *disk) {
 int barrier_for_each_device(const RecordedDisk *disk, int (*barrier)(const RecordedDisk *disk)) {
         _cleanup_(closedirp) DIR *dir = opendir("/sys/class/block");
         RecordedDisk candidate = *disk;
-        int r = dir ? 1 : -errno;
+        int r = 1;
 
+        if (!dir)
+                return -errno;
         for (const struct dirent *entry; r > 0 && (entry = readdir(dir));) {
                 struct stat st;
 
