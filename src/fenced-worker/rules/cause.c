@@ -123,7 +123,7 @@ static const struct {
                 "a QEMU or its helper is still exiting, or the process table cannot be read", true },
         [CAUSE_UNIDENTIFIED] = { "unidentified", "its PID file does not name its QEMU", true },
         [CAUSE_CANNOT_SIGNAL] = { "cannot-signal", "fenced-change lacks CAP_KILL" },
-        [CAUSE_SIGNAL_REFUSED] = { "signal-refused", "$e" },
+        [CAUSE_SIGNAL_REFUSED] = { "signal-refused", "$e", true },
         [CAUSE_EXIT_UNPROVEN] = { "exit-unproven", "it may have migrated before its exit" },
         [CAUSE_HAS_IMAGE] = { "has-image", "it has a managed save image" },
         [CAUSE_MAY_HAVE_IMAGE] = { "may-have-image", "it may have a managed save image" },

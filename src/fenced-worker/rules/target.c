@@ -95,10 +95,7 @@ KillStep target_after_signal(Deciding *d) {
         if (outcome(d) == OUTCOME_UNPROVEN)
                 return fail_elsewhere(d, CAUSE_SIGNAL_UNPROVEN);
         d->progress.stage = KILL_ORDERED;
-        if (target_has_exited(d->e))
-                return end_by_signals(d);
-        return fail(d,
-                fact_processes(d->e) == PROCESSES_EXITING ? CAUSE_PROCESS_IN_DOUBT : CAUSE_SIGNAL_REFUSED);
+        return target_has_exited(d->e) ? end_by_signals(d) : fail(d, CAUSE_SIGNAL_REFUSED);
 }
 
 bool target_looks_quiet(Evaluation *e) {
