@@ -136,7 +136,8 @@ up, and is not reported as off before, unless it has an image on a file server; 
 "Pending writes" in *fence-virt*(7) says what ends the writes to each kind of disk. The hook records a domain's disks in
 _/run/fence-virt-helpers_ when it starts and stops. After the exit, fenced-change observes each disk in a child process, and takes it out
 of the record when its writes have ended. The hook has that done at once, for every domain of the host, so a domain that stopped while its storage
-worked stays off when the storage fails. If the hook is not active, the disks of a stopped domain's definition are observed for each request.
+worked stays off when the storage fails. If the hook is not active, the disks of a stopped domain's definition are observed for each request,
+without a connection to their servers.
 
 fenced-change writes no data of its own to a disk. It needs:
 

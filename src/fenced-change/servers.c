@@ -85,8 +85,9 @@ int server_end_connections(const QemuDomain *qemu, const RecordedDisk *disk) {
                 wait_interval(pause_usec, deadline_usec))
                 pause_usec += pause_usec / 2;
         switch (r) {
+        /* The disks of a definition are observed anew for each request, and a status cannot wait for a server that is unreachable. */
         case ORPHANS_NONE:
-                return check_servers(qemu, disk, &servers) ?: 1;
+                return (disk->key.qemu_pid > 0 ? check_servers(qemu, disk, &servers) : 0) ?: 1;
         case ORPHANS_CUT_OFF:
                 return 1;
         case ORPHANS_SENDING:

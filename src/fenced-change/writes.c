@@ -135,8 +135,9 @@ ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t
         Pass pass;
 
         if (r < 0)
-                return change_refuse(VIR_ERR_SYSTEM_ERROR, "its disks cannot be recorded in %s: %s",
-                        state_dir_path(qemu->helpers), strerror(-r));
+                return change_refuse(r == -ETIME ? VIR_ERR_RESOURCE_BUSY : VIR_ERR_SYSTEM_ERROR,
+                        "its disks cannot be recorded in %s: %s", state_dir_path(qemu->helpers),
+                        strerror(-r));
         do {
                 while (waitpid(-1, NULL, WNOHANG) > 0)
                         ;

@@ -76,16 +76,16 @@ static ChangeReply await_writes(Observer *o, ReadDepth depth) {
         job_trace(o->job, "Waiting for fenced-change to see the last writes of the domain end.");
         ChangeReply reply = ask_for_writes(
                 o, depth, min_usec(usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC), BRIEF_USEC));
-        if (reply.error != VIR_ERR_OPERATION_TIMEOUT || input->kind != WORKER_JOB_ACT ||
-                input->request.action == ACTION_ON)
+        bool needs_time = reply.error == VIR_ERR_OPERATION_TIMEOUT || reply.error == VIR_ERR_RESOURCE_BUSY;
+        if (!needs_time || input->kind != WORKER_JOB_ACT || input->request.action == ACTION_ON)
                 return reply;
         observer_explain_wait(o, CAUSE_WRITES_PENDING);
         if (!o->job->granted)
                 return ask_for_writes(o, depth, usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC));
         intent_set_delayed(o->uuid, true);
+        /* fenced-change may be stopped meanwhile. */
         while ((reply = ask_for_writes(o, depth, JOB_FINISH_USEC)).error != 0)
-                (void) loop_wait(
-                        -1, NULL, now_monotonic() + BRIEF_USEC); /* fenced-change may have been stopped */
+                (void) loop_wait(-1, NULL, now_monotonic() + BRIEF_USEC);
         input->deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         return reply;
 }

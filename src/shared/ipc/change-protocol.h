@@ -55,7 +55,8 @@ typedef enum ChangeKind {
          * a file with the Locations. VIR_ERR_OPERATION_TIMEOUT: storage hangs */
         CHANGE_LOCATE_DISKS,
         /* Waits until no write of an exited instance can reach a disk. Has the domain's UUID, and in `uri` its name or "". With READ_DEFINITIONS,
-         * the disks of a stopped domain's definition count too. VIR_ERR_OPERATION_TIMEOUT: one still can; see writes/disk-record.h */
+         * the disks of a stopped domain's definition count too. VIR_ERR_OPERATION_TIMEOUT: one still can; see writes/disk-record.h.
+         * VIR_ERR_RESOURCE_BUSY: the disks were not found in time */
         CHANGE_AWAIT_WRITES,
         _CHANGE_KIND_MAX,
 } ChangeKind;

@@ -59,7 +59,9 @@ static Connection connect_to(const char *address) {
 }
 
 static int end_at(const char *server, uint16_t first_port, uint16_t last_port) {
-        RecordedDisk disk = { .first_port = first_port, .last_port = last_port, .target = "vdb" };
+        RecordedDisk disk = {
+                .key.qemu_pid = 7, .first_port = first_port, .last_port = last_port, .target = "vdb"
+        };
 
         COPY_STRING(disk.place, server);
         cr_assert_eq(disk_record_add(&domain, &disk), 0);
