@@ -19,6 +19,7 @@ const char *const fence_cause_names[_FENCE_CAUSE_MAX] = {
         [FENCE_CAUSE_NOT_FOUND] = "not-found",
         [FENCE_CAUSE_AMBIGUOUS] = "ambiguous",
         [FENCE_CAUSE_DISPUTED] = "disputed",
+        [FENCE_CAUSE_WRONG_NODE] = "wrong-node",
         [FENCE_CAUSE_UNREACHABLE] = "unreachable",
         [FENCE_CAUSE_UNPROVEN] = "unproven",
         [FENCE_CAUSE_OPERATION] = "operation",

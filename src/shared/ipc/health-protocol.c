@@ -20,6 +20,7 @@ static const char *const causes[_MEMBER_CAUSE_MAX] = {
         [MEMBER_CAUSE_OFF_UNTRUSTED] = "off-untrusted",
         [MEMBER_CAUSE_STRAY_PROCESS] = "stray-process",
         [MEMBER_CAUSE_PENDING_WRITE] = "pending-write",
+        [MEMBER_CAUSE_RUNS_ELSEWHERE] = "runs-elsewhere",
         [MEMBER_CAUSE_MIGRATING] = "migrating",
         [MEMBER_CAUSE_MIGRATED_AWAY] = "migrated-away",
         [MEMBER_CAUSE_UNGATED] = "ungated",

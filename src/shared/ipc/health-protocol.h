@@ -25,6 +25,7 @@ typedef enum MemberCause {
         MEMBER_CAUSE_OFF_UNTRUSTED,
         MEMBER_CAUSE_STRAY_PROCESS,
         MEMBER_CAUSE_PENDING_WRITE,
+        MEMBER_CAUSE_RUNS_ELSEWHERE,
         MEMBER_CAUSE_MIGRATING,
         MEMBER_CAUSE_MIGRATED_AWAY, /* only the status finds it */
         MEMBER_CAUSE_UNGATED,
