@@ -283,6 +283,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *member-migrating*
 	a member is migrating, and may run on the other host of that migration
 
+*member-runs-elsewhere*
+	a stopped member is an old copy: the guest has been seen running since the domain stopped
+
 *member-runs-twice*
 	two hosts run a member, and neither instance is paused
 

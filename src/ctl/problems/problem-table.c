@@ -491,6 +491,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "it runs on {detail} and on {hint}, which damages disks that they share",
                 "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
                 "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
+        [PROBLEM_MEMBER_RUNS_ELSEWHERE] = { "member-runs-elsewhere", FAIL, "{member} cannot be fenced: the stopped domain is an old copy of a guest that runs elsewhere", "{detail}",
+                "remove the old copy, and connect the host that runs the guest, or let that host answer the requests for it. If the guest has moved back and runs nowhere else, starting it ends this failure instead. "
+                "To remove the copy on {host}, but not its disks, run: virsh undefine --keep-nvram --keep-tpm --managed-save --snapshots-metadata --checkpoints-metadata --domain {subject:q}" },
         [PROBLEM_MEMBER_UNGATED] = { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "let {detail} rejoin. Or make sure that it is powered off, since " CONFIRMATION_RISK ". Then run: fence-virtctl host {detail:q} confirm-off" },
         [PROBLEM_MEMBER_UNREACHABLE] = { "member-unreachable", FAIL_OR(STOPPED_GUEST),
@@ -787,6 +790,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "the fence device must name domains that exist. Unless another host has {target}, give that node its domain, as virsh list prints it, in the device's pcmk_host_map" },
         [PROBLEM_ANY_NODE_CONFLICT] = { "any/node-conflict", WARN(NONE),
                 .cure = "give each member one node of its own, the same on all hosts: fence-virtctl add {group:q} DOMAIN=NODE...{options}" },
+        [PROBLEM_ANY_WRONG_NODE] = { "any/wrong-node", WARN(NONE),
+                .cure = "the fence device has asked for the domain of another node. Correct its pcmk_host_map, or its plug= if it has one. If the device is right, correct the pair with fence-virtctl add" },
         [PROBLEM_ANY_RATE_LIMIT] = { "any/rate-limit", WARN(NONE),
                 .cure = "find out why the cluster fences so often. If it must, raise FencesPerMinuteRequester= and the other limits in fence-virt.conf(5)" },
         [PROBLEM_ANY_UNIDENTIFIED] = { "any/unidentified", WARN(NONE),

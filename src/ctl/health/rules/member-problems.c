@@ -24,6 +24,7 @@ static const struct {
         [MEMBER_CAUSE_OFF_UNTRUSTED] = { PROBLEM_MEMBER_STATE_UNKNOWN_OFF_UNTRUSTED, "" },
         [MEMBER_CAUSE_STRAY_PROCESS] = { PROBLEM_MEMBER_STATE_UNKNOWN_STRAY_PROCESS, "" },
         [MEMBER_CAUSE_PENDING_WRITE] = { PROBLEM_MEMBER_STATE_UNKNOWN_PENDING_WRITE, "" },
+        [MEMBER_CAUSE_RUNS_ELSEWHERE] = { PROBLEM_MEMBER_RUNS_ELSEWHERE, "" },
         [MEMBER_CAUSE_MIGRATING] = { PROBLEM_MEMBER_MIGRATING, "" },
         [MEMBER_CAUSE_MIGRATED_AWAY] = { PROBLEM_MEMBER_STATE_UNKNOWN_MIGRATED_AWAY,
                 "it has migrated away from this host, and no connected host has reported its arrival" },
@@ -63,8 +64,10 @@ static bool has_cause(const HealthMember *member, MemberCause cause) {
         return member->verdict.cause == cause;
 }
 
-/* Default=allow covers templates and other domains that no cluster fences. */
+/* Default=allow covers templates and other domains that no cluster fences. But a guest that runs elsewhere is none of those. */
 static Severity severity_of(const HealthMember *member) {
+        if (member->verdict.cause == MEMBER_CAUSE_RUNS_ELSEWHERE)
+                return SEVERITY_FAIL;
         if (member->verdict.fenceable == HEALTH_YES || !*member->group || health_member_is_elsewhere(member))
                 return SEVERITY_WARN;
         return SEVERITY_FAIL;
@@ -140,7 +143,8 @@ static Problem *add_member_problem(ProblemKey key, const HealthMember *member, P
                 member->verdict.fenceable == HEALTH_YES ? "confirmed off after a crash" : "fenced";
 
         Problem *p = problem_add(out, key, member->name, "member", shown, "outcome", outcome, "reason",
-                member->reason, "detail", member->verdict.detail, "uuid", member->uuid);
+                member->reason, "detail", member->verdict.detail, "uuid", member->uuid, "host",
+                *member->host ? member->host : "this host");
         set_severity(p, member);
         return p;
 }
