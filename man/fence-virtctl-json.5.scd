@@ -245,7 +245,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	a group's requesters reach no listener
 
 *wrong-node*, *node-ambiguous*
-	the last fence of a node contradicted _Nodes=_; guests name nodes, and a name cannot be translated
+	the running cluster has shown that a node is another domain than configured; guests name nodes, and a name cannot be translated
 
 *node-names-multicast*
 	node names arrive by multicast from other than a local guest
@@ -458,7 +458,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	a member's requests arrive, and are refused or denied
 
 *last-fence-failed*
-	the last fence that the subject has asked for has failed: a failure for a wrong name, else a warning
+	the last fence that the subject has asked for has failed: a failure for a wrong name of a member, else a warning
 
 *device-map-outdated*
 	a member has another UUID than in the map that *add* has printed

@@ -69,12 +69,17 @@ _$NO\_COLOR_ is set.
 	_Ready, but_. A request that the host serves over that path, such as the monitor of the fence device, ends the warning for two hours. If one path
 	is open and another is blocked, the status warns, but the first line stays _Ready_.
 
-	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A node or
-	domain that the requester's groups do not know is a failure, until that requester fences a guest through this host, as in *test --real*, or
+	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A wrong
+	name for a member is a failure: the full name of a member without a pair, a misspelled domain, an unknown UUID, a node in place of its domain,
+	or the domain of another node. It lasts until that requester fences a guest through this host, as in *test --real*, or
 	until _groups.d_ or a file in it changes. With other causes, except those of the next paragraph, the first line says _Ready, but_, until the
 	target or the requester is fenced, or the executor is reloaded or restarted. Those causes include a key that is in no group, and an unknown
-	domain on a host without groups. A denial that the groups intend, a failed query and a packet without a valid signature appear only in
+	domain on a host without groups. A denial that the groups intend, as for a physical node or any other unknown name, a failed query and a packet without a valid signature appear only in
 	*doctor*. A request that the agent gives up before the host has an answer is not shown; over multicast, that can take ten seconds.
+
+	If the running cluster has shown that a node is another domain than its pair says, the status fails, and prints the *add* that corrects all
+	such pairs. A stopped member that a new domain has replaced is removed first. Any other member that loses its node gets its own name as its
+	node, until the cluster shows the right one. These names come from the guests, so read the commands before you run them.
 
 	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
 	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or for a query after ten

@@ -46,6 +46,7 @@ ctl_sources = files(
         'health/rules/stayed-off.c',
         'health/rules/units.c',
         'health/rules/waiting.c',
+        'health/rules/wrong-nodes.c',
         'health/sources/cluster.c',
         'health/sources/configuration.c',
         'health/sources/directories.c',

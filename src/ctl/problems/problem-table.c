@@ -36,6 +36,7 @@
 #define CREATE_FILES \
         "systemd-tmpfiles --create fence-virt.conf\nsystemctl restart fence-virt-gate.path fence-virt-start.path " EXECUTOR_UNIT
 #define FORGET_NODE_USERS "rm " EXEC_RUN_DIR "/" NODE_USERS_NAME " && systemctl restart fence-virt-exec"
+#define FORGET_SIGHTINGS  "rm " SIGHTINGS_PATH " && systemctl restart fence-virt-exec"
 #define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
 #define CONFIRMATION_RISK "a wrong confirmation lets its guests run twice, which destroys their data"
@@ -47,6 +48,7 @@
         ", and loads no change while a file is rejected"
 #define RESTRICT_KEY    "chown -h {owner}: {subject}\nchmod 0600 {subject}\n" RELOAD_OR_RESTART
 #define REPLACE_CHANNEL "replace the channel, then shut {subject} down and start it"
+#define RESTART_DEVICE  "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
 #define CORRECT_HOST_MAP \
         "with node_names=1, correct the node's name with fence-virtctl add. With a map, on a cluster node{remark}: pcs stonith update {device} pcmk_host_map=\"{map}\""
 
@@ -65,7 +67,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "systemctl restart {subject}" },
         [PROBLEM_EXECUTOR_NOT_RUNNING_NOT_SET_UP] = { "executor-not-running/not-set-up", FAIL, "this host is not set up yet",
                 "no group is configured, and no listener is active",
-                "name the guests that may fence each other, or import the configuration of fence_virtd. For a new group, run: fence-virtctl add GROUP DOMAIN=NODE..." },
+                "name the guests that may fence each other, or import the configuration of fence_virtd. For a new group, see: fence-virtctl add --help" },
         [PROBLEM_EXECUTOR_NOT_RUNNING_QUEUED] = { "executor-not-running/queued", FAIL, "{subject} waits for {unit}",
                 "systemd starts the executor once that unit has finished starting or stopping",
                 "if the host is booting or busy, check again. Otherwise see what that unit waits for: systemctl status {unit:q}" },
@@ -131,7 +133,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "systemctl restart " EXECUTOR_UNIT },
         [PROBLEM_NO_GROUPS] = { "no-groups", FAIL, "no group is configured",
                 GROUP_FILES_DIR " has no file NAME.conf, so every request is denied",
-                "name the guests that may fence each other: fence-virtctl add GROUP DOMAIN..." },
+                "name the guests that may fence each other; see: fence-virtctl add --help" },
         [PROBLEM_NO_DOMAINS] = { "no-domains", FAIL, "there is no domain to fence",
                 "the backend {backend} shows no domain that the policy covers",
                 "define the guests, or correct Members=, Backend= or URI=" },
@@ -269,7 +271,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "copy it: fence-virtctl key new {detail:q} --all-hosts" },
         [PROBLEM_KEYS_DIFFER_REMOVED] = { "keys-differ/removed", WARN(NONE), "the key {detail} was removed on {subject}",
                 "this host has missed that, and still accepts it",
-                "take it out of its groups here with fence-virtctl remove GROUP --key={detail:q}, then run: fence-virtctl key remove {detail:q}" },
+                "take it out of its groups here with the option --key={detail:q} of fence-virtctl remove, then run: fence-virtctl key remove {detail:q}" },
         [PROBLEM_KEYS_DIFFER_NEXT] = { "keys-differ/next", WARN(NONE), "the new key {detail} is missing on {subject}",
                 "its rotation has not reached that host, which refuses guests that have the new key",
                 "copy it: fence-virtctl key rotate {detail:q} --all-hosts" },
@@ -380,11 +382,18 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_GROUP_WITHOUT_REBOOT] = { "group-without-reboot", WARN(REQUEST), "group {subject} does not allow reboot",
                 "Pacemaker asks for a reboot unless it is told otherwise, and that request is denied",
                 "add reboot to Actions= in " GROUP_FILES_DIR "/{subject}.conf and reload, or give the fence device pcmk_reboot_action=off" },
-        [PROBLEM_WRONG_NODE] = { "wrong-node", WARN(NONE), "the guests' cluster asked for the wrong domain to fence {subject}",
-                "according to Nodes=, {detail}. The request was not refused",
-                "correct Nodes=, or pcmk_host_map of the fence device, or use a device with node_names=1. The next correct fence of that node ends this warning; so does: systemctl restart fence-virt-exec" },
+        [PROBLEM_WRONG_NODE] = { "wrong-node", FAIL, "the node {subject} is the domain {domain}, not {taken}",
+                "the running cluster has reported this, so the monitor fails, and so does a fence that would stop the wrong guest. "
+                "To discard an outdated report, type on each connected host: " FORGET_SIGHTINGS,
+                "if the domains in these commands are guests of that cluster, run them. If the fence device has pcmk_host_map, update it as the last one prints. " RESTART_DEVICE },
+        [PROBLEM_WRONG_NODE_UNKNOWN] = { "wrong-node/unknown", FAIL, "the node {subject} is the domain {domain}, which is not configured with that name" },
+        [PROBLEM_ANY_NODE_NEEDS_PAIR] = { "any/node-needs-pair", FAIL,
+                .cure = "give {domain} this node with fence-virtctl add. As root, the status prints that command, unless the name has other characters than letters, digits, '.', '_' and '-'; "
+                        "such a node needs a fence device with pcmk_host_map. " RESTART_DEVICE },
+        [PROBLEM_ANY_NODE_NEEDS_MAP] = { "any/node-needs-map", FAIL,
+                .cure = "without groups, node_names=1 takes each node for the domain of the same name. Replace the fence device by one without node_names=1, whose pcmk_host_map has every node, including {subject}:{domain}" },
         [PROBLEM_NODE_AMBIGUOUS] = { "node-ambiguous", FAIL, "a fence device with node_names=1 cannot fence {subject}", "{detail}",
-                "give each member one node of its own, with fence-virtctl add GROUP DOMAIN=NODE, and --all-hosts on connected hosts. If two clusters have this name, give each its own key, or a device with pcmk_host_map. The next monitor of such a device on {hint} ends this failure; so does: " FORGET_NODE_USERS },
+                "give each member one node of its own, with fence-virtctl add, and --all-hosts on connected hosts. If two clusters have this name, give each its own key, or a device with pcmk_host_map. The next monitor of such a device on {hint} ends this failure; so does: " FORGET_NODE_USERS },
         [PROBLEM_NODE_NAMES_MULTICAST] = { "node-names-multicast", WARN(NONE), "{subject} sends node names by multicast, and is not known as a guest of this host",
                 "every host with its key answers, and may fence the node of that name in another cluster",
                 "replace its fence device with the one that fence-virtctl add prints for a key, which has a map. The next monitor from that address ends this warning; so does: " FORGET_NODE_USERS },
@@ -393,7 +402,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "get the new map, and update the device with it unless it has the domains' names. Run: fence-virtctl add {group:q} {word:q} --no-channel" },
         [PROBLEM_MEMBER_ALONE] = { "member-alone", WARN(REQUEST), "no other guest may fence {subject}",
                 "it is the only member of group {group}, which has no Sources=",
-                "add the other nodes of its cluster: fence-virtctl add {group:q} DOMAIN..." },
+                "put the other guests of its cluster into group {group}, with fence-virtctl add" },
         [PROBLEM_MULTICAST_MACVTAP] = { "multicast-macvtap", FAIL, "the multicast requests of {subject} do not reach this host",
                 "its interface is a macvtap device, which passes nothing to its own host",
                 "give the host a macvlan device on {interface}, or the guest an interface on a bridge. Or give all members a channel, and use the agent fence_virt" },
@@ -449,7 +458,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "make it the same in " CONFDIR " on both hosts, and run on both: " RELOAD_TEXT },
         [PROBLEM_SETTINGS_DIFFER_NODES] = { "settings-differ/nodes", FAIL, "{what} differs between the hosts",
                 "{subject} has other pairs than this host, and hosts that disagree about a node fence nobody for it",
-                "give every member its right node, also where both names are the same, with --no-channel if it uses a key: fence-virtctl add {group:q} DOMAIN=NODE... --all-hosts" },
+                "give every member of group {group} its right node, also where both names are the same. Use fence-virtctl add with --all-hosts, and with --no-channel if the guests use a key" },
         [PROBLEM_SETTINGS_DIFFER_COROSYNC] = { "settings-differ/corosync", WARN(NONE), .cause = "the hosts may lose each other when either restarts corosync",
                 .cure = "copy the right file to the other host, then run: corosync-cfgtool -R" },
 
@@ -777,10 +786,12 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_WEAK_HASH] = { "any/weak-hash", WARN(NONE),
                 .cure = "upgrade the agent in the guest, or see MinimumHash= in fence-virt.conf(5)" },
         [PROBLEM_ANY_NO_GROUP] = { "any/no-group", WARN(NONE),
-                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise put the guest into one group with the domain, or its key into Sources= of group {group}, using fence-virtctl add" },
+                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise put the guest into one group with the domain, or its key into Sources= of {which_group}, using fence-virtctl add" },
         [PROBLEM_ANY_NO_ACTION] = { "any/no-action", WARN(NONE), .cure = "if the cluster needs that action, add it to Actions= of the group, and reload" },
         [PROBLEM_ANY_PROTECTED] = { "any/protected", WARN(NONE), .cure = "if {target} may be fenced, take it out of Never= in " CONFDIR "/fence-virt.conf, and reload" },
         [PROBLEM_ANY_UNKNOWN_NODE] = { "any/unknown-node", WARN(NONE),
+                .cure = "nothing, if {target} is a physical node, or no node at all. If crm_node -n prints that name in one of the guests, give it to that guest with fence-virtctl add; a wrong pair fences the wrong guest" },
+        [PROBLEM_ANY_UNPAIRED_NODE] = { "any/unpaired-node", WARN(NONE),
                 .cure = "give each member the name that its cluster has for it, as crm_node -n prints it there; a wrong pair fences the wrong guest. "
                         "If {target} is the guest {meant}, run: fence-virtctl add {group:q} {pair:q}{options}" },
         [PROBLEM_ANY_UNKNOWN_DOMAIN] = { "any/unknown-domain", WARN(NONE),
@@ -789,9 +800,12 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_UNKNOWN_DOMAIN_NO_MAP] = { "any/unknown-domain-no-map", WARN(NONE),
                 .cure = "the fence device must name domains that exist. Unless another host has {target}, give that node its domain, as virsh list prints it, in the device's pcmk_host_map" },
         [PROBLEM_ANY_NODE_CONFLICT] = { "any/node-conflict", WARN(NONE),
-                .cure = "give each member one node of its own, the same on all hosts: fence-virtctl add {group:q} DOMAIN=NODE...{options}" },
+                .cure = "give each member one node of its own with fence-virtctl add, the same on all hosts. crm_node -n prints the right name in each guest" },
         [PROBLEM_ANY_WRONG_NODE] = { "any/wrong-node", WARN(NONE),
-                .cure = "the fence device has asked for the domain of another node. Correct its pcmk_host_map, or its plug= if it has one. If the device is right, correct the pair with fence-virtctl add" },
+                .cure = "the fence device has asked for the domain of another node. If it has plug= or port=, correct that, and if the pairs of this host are wrong, correct them with fence-virtctl add. "
+                        "Otherwise check that this map has every node, and on a cluster node, run: pcs stonith update {device} pcmk_host_map=\"{map}\"" },
+        [PROBLEM_ANY_WRONG_NODE_NO_MAP] = { "any/wrong-node-no-map", WARN(NONE),
+                .cure = "the fence device has asked for the domain of another node. Correct its pcmk_host_map, or its plug= or port= if it has one" },
         [PROBLEM_ANY_RATE_LIMIT] = { "any/rate-limit", WARN(NONE),
                 .cure = "find out why the cluster fences so often. If it must, raise FencesPerMinuteRequester= and the other limits in fence-virt.conf(5)" },
         [PROBLEM_ANY_UNIDENTIFIED] = { "any/unidentified", WARN(NONE),
@@ -799,7 +813,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_AMBIGUOUS] = { "any/ambiguous", WARN(NONE),
                 .cure = "rename or undefine all domains called {target} but one, or have the fence device ask for its UUID" },
         [PROBLEM_ANY_UNREACHABLE] = { "any/unreachable", WARN(NONE),
-                .cure = "if no other problem is shown, that cause has gone. If the cluster still lacks this fence, on a cluster node, run: pcs stonith fence NODE" },
+                .cure = "if no other problem is shown, that cause has gone. If the cluster still lacks this fence, repeat it there with pcs stonith fence" },
         [PROBLEM_ANY_NOT_OFF] = { "any/not-off", WARN(NONE),
                 .cure = "remove that cause, and have the cluster repeat the fence. For the earlier attempts, run: fence-virtctl history {target:q}" },
         [PROBLEM_ANY_TIMEOUT] = { "any/timeout", WARN(NONE),

@@ -54,7 +54,7 @@ static char *expand(const Problem *p, const char *template, const char *const ar
         }
 }
 
-static void take_command(Problem *p, char *command) {
+void problem_command_take(Problem *p, char *command) {
         p->commands = must(array_grow(p->commands, p->n_commands, sizeof(*p->commands)));
         p->commands[p->n_commands++] = command;
 }
@@ -78,7 +78,7 @@ static void apply_type(Problem *p, const ProblemType *type, const char *const ar
                 char *command = expand(p, strsep(&rest, "\n"), arguments, true);
 
                 if (command)
-                        take_command(p, command);
+                        problem_command_take(p, command);
         }
 }
 
@@ -141,7 +141,7 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         p->host = original->host ? must(strdup(original->host)) : NULL;
         p->cure = original->cure ? must(strdup(original->cure)) : NULL;
         for (size_t i = 0; i < original->n_commands; i++)
-                take_command(p, must(strdup(original->commands[i])));
+                problem_command_take(p, must(strdup(original->commands[i])));
         return p;
 }
 
@@ -173,7 +173,8 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
         p->cause = *cause ? must(strdup(cause)) : NULL;
         p->cure = *cure ? must(strdup(cure)) : NULL;
         for (size_t i = 0; i < array_length(commands); i++)
-                take_command(p, must(strdup(get_string(json_object_array_get_idx(commands, i), NULL))));
+                problem_command_take(
+                        p, must(strdup(get_string(json_object_array_get_idx(commands, i), NULL))));
         return p;
 }
 
@@ -188,8 +189,8 @@ void problem_command_add(Problem *p, const char *group, const char *member) {
         _cleanup_free_ char *argument = text_format("%s%s", member, strchr(member, '=') ? "=" : ""),
                             *quoted_group = shell_quote(group), *quoted = shell_quote(argument);
 
-        take_command(p, text_format("fence-virtctl add %s%s %s",
-                                *group == '-' || *member == '-' ? "-- " : "", quoted_group, quoted));
+        problem_command_take(p, text_format("fence-virtctl add %s%s %s",
+                                        *group == '-' || *member == '-' ? "-- " : "", quoted_group, quoted));
 }
 
 const Problem *problems_find(const Problems *all, ProblemKey kind, const char *subject) {

@@ -49,6 +49,8 @@ void problem_amend_full(Problem *p, ProblemKey key, const char *const arguments[
 enum { DECIMAL_SIZE = 21 };
 const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n);
 
+/* Adds a shell line, which the problem then owns. */
+void problem_command_take(Problem *p, char *command);
 /* Adds the command "fence-virtctl add GROUP MEMBER". */
 void problem_command_add(Problem *p, const char *group, const char *member);
 

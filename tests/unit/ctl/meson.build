@@ -26,6 +26,7 @@ ctl_tests = {
         'rights': [ctl_dep, exec_core_dep],
         'loss-cures': [ctl_dep],
         'rules': [ctl_dep],
+        'rules-names': [ctl_dep],
         'rules-network': [ctl_dep],
         'rules-requests': [ctl_dep],
         'trial-service': [ctl_dep],

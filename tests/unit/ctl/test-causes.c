@@ -63,6 +63,11 @@ Test(causes, one_cause_is_one_root_and_two_causes_are_two) {
                         "socket-stopped/failed+2" },
                 { { { "socket-stopped", "fence-virt-amqp.socket" }, { "no-listener", "" } },
                         "socket-stopped+0 no-listener+0" },
+                { { { "wrong-node", "node2" }, { "wrong-node/unknown", "node3" },
+                          { "last-fence-failed", "web1" }, { "member-runs-elsewhere", "web2" } },
+                        "wrong-node+3" },
+                { { { "last-fence-failed/attempt", "web1" }, { "member-runs-elsewhere", "web2" } },
+                        "member-runs-elsewhere+1" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {

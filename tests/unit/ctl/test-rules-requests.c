@@ -20,6 +20,10 @@ static SeenRequest *ask_for_unknown_node(void) {
         return see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_NODE, "web2.example.com");
 }
 
+static void give_pairs(void) {
+        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+}
+
 static SeenRequest *fail_attempt(void) {
         return see(REQUEST_SERVED, FENCE_CAUSE_UNREACHABLE, "web2");
 }
@@ -59,6 +63,9 @@ Test(requests, doctor_has_the_reason_and_a_cure_of_its_own_for_every_cause) {
                         cr_expect(p->cure && !streq(p->cure, problem_type(p->key)->cure ?: "") &&
                                           !strstr(p->cure, "explain shows"),
                                 "%s has no cure", name);
+                        cr_expect(!strstr(p->cure, "DOMAIN") && !strstr(p->cure, "NODE") &&
+                                          !strstr(p->cure, "GROUP"),
+                                "%s has a placeholder: %s", name, p->cure);
                 }
                 cr_expect_eq(n, 1, "%s is reported %zu times", name, n);
                 expect_status_to_agree(h.ready);
@@ -69,27 +76,21 @@ Test(requests, doctor_has_the_reason_and_a_cure_of_its_own_for_every_cause) {
 /* A wrong name */
 FINDS(the_node_has_a_full_name, PROBLEM_LAST_FENCE_FAILED, FAILS,
         "fence-virtctl add web web2=web2.example.com --no-channel", ask_for_unknown_node())
-FINDS(the_only_other_member_is_meant, PROBLEM_LAST_FENCE_FAILED, FAILS, "If alpha is the guest web2, run",
-        ask_for_unknown_node()->target = "alpha")
-FINDS(one_of_several_is_not_guessed, PROBLEM_LAST_FENCE_FAILED, FAILS, "DOMAIN=alpha",
-        add_member("web3", WEB3);
-        ask_for_unknown_node()->target = "alpha")
-FINDS(a_new_node_is_not_taken_for_a_paired_one, PROBLEM_LAST_FENCE_FAILED, FAILS, "DOMAIN=node4",
-        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
-        ask_for_unknown_node()->target = "node4")
-FINDS(a_paired_node_has_a_full_name, PROBLEM_LAST_FENCE_FAILED, FAILS, "web2=NODE2.example.com",
-        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
-        ask_for_unknown_node()->target = "NODE2.example.com")
+FINDS(that_member_is_given_by_uuid, PROBLEM_LAST_FENCE_FAILED, FAILS,
+        "add web " WEB2 "=web2.example.com --no-channel --all-hosts",
+        write_group("web", "Members=web1 " WEB2);
+        connect_peer(BACKEND_CLUSTER, PEER_UP); ask_for_unknown_node())
 FINDS(a_map_needs_a_group, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Unless another host has wbe2",
         see(REQUEST_SERVED, FENCE_CAUSE_NOT_FOUND, "wbe2")->uuid = "")
-FINDS(another_cluster_has_a_node_of_that_name, PROBLEM_LAST_FENCE_FAILED, FAILS, "web2=db1",
-        add_member("db1", WEB3)->group = "db";
-        ask_for_unknown_node()->target = "db1")
-FINDS(the_name_stays_text, PROBLEM_LAST_FENCE_FAILED, FAILS, "add web 'web2=$(reboot)'",
-        ask_for_unknown_node()->target = "$(reboot)")
+FINDS(the_device_has_no_map, PROBLEM_LAST_FENCE_FAILED, FAILS, "node1:web1;node2:web2", give_pairs();
+        see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, "node2"))
+FINDS(the_map_has_an_old_uuid, PROBLEM_LAST_FENCE_FAILED, FAILS, "pcs stonith update",
+        see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, WEB3))
+FINDS(the_map_contradicts_the_pairs, PROBLEM_LAST_FENCE_FAILED, FAILS,
+        "run: pcs stonith update fence-web pcmk_host_map=\"node1:web1;node2:web2\"", give_pairs();
+        see(REQUEST_SERVED, FENCE_CAUSE_WRONG_NODE, "web2"))
 FINDS(the_map_has_a_wrong_domain, PROBLEM_LAST_FENCE_FAILED, FAILS,
-        "pcs stonith update fence-web pcmk_host_map=\"node1:web1;node2:web2\"",
-        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        "pcs stonith update fence-web pcmk_host_map=\"node1:web1;node2:web2\"", give_pairs();
         see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, "wbe2"))
 FINDS(a_key_has_asked_for_it, PROBLEM_LAST_FENCE_FAILED, FAILS, "10.0.0.1 has failed to fence",
         write_group("web", "Members=web1 web2\nSources=key:web");
@@ -115,20 +116,26 @@ FINDS(no_group_has_the_key, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS,
         "into Sources=", SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2");
         r->uuid = ""; r->key = "default")
 FINDS(that_key_asks_for_a_node, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Sources= of group web",
-        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        give_pairs();
         SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_NODE, "node2"); r->uuid = "";
         r->key = "default")
 FINDS_NOTHING(the_next_attempt_has_succeeded, fence(web1, web2); fail_attempt())
 FINDS_NOTHING(the_requester_has_lost_the_split, fence(web2, web1); fail_attempt())
 FINDS_NOTHING(the_requester_has_rebooted, fail_attempt(); web1->domain.files.log.start_usec = NOW)
+FINDS_NOTHING(the_domain_exists_now, see(REQUEST_SERVED, FENCE_CAUSE_NOT_FOUND, "web2"))
 FINDS_NOTHING(the_executor_was_reloaded, fail_attempt(); f->executor.loaded_usec = NOW)
 
 /* Not this cluster's fault */
 FINDS_NOTHING(a_query_is_mistyped, ask_for_unknown_node()->is_fence = false)
+FINDS_NOTHING(a_physical_node_is_denied, give_pairs(); ask_for_unknown_node()->target = "compute-7")
+FINDS_NOTHING(so_it_is_beside_guests_without_pairs, ask_for_unknown_node()->target = "web3")
+FINDS_NOTHING(so_it_is_by_a_device_with_a_map, see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, "web3"))
+FINDS_NOTHING(a_domain_is_typed_for_its_node, give_pairs(); ask_for_unknown_node()->target = "web2")
+FINDS_NOTHING(its_full_name_is_typed, give_pairs(); ask_for_unknown_node())
+FINDS_NOTHING(no_pair_can_have_the_name, ask_for_unknown_node()->target = "web2.$(reboot)")
 FINDS_NOTHING(a_stranger_sends_packets, see(REQUEST_REFUSED, FENCE_CAUSE_UNKNOWN_KEY, ""))
-FINDS_NOTHING(
-        the_node_is_in_another_group, write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
-        add_member("db1", WEB3)->group = "db"; ask_for_unknown_node()->target = "db1")
+FINDS_NOTHING(the_node_is_in_another_group, give_pairs(); add_member("db1", WEB3)->group = "db";
+              ask_for_unknown_node()->target = "db1")
 FINDS_NOTHING(the_key_of_another_cluster_asks, write_group("db", "Members=db1\nSources=key:db");
               SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2"); r->uuid = "";
               r->key = "db")
@@ -139,5 +146,8 @@ FINDS_NOTHING(a_domain_is_protected, see(REQUEST_DENIED, FENCE_CAUSE_PROTECTED, 
 FINDS(a_request_was_denied, PROBLEM_REQUEST_DENIED, WARNS, "from web1 for reboot db1 was denied 10 s ago",
         ask_doctor();
         see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "db1"))
+FINDS(a_node_was_unknown, PROBLEM_REQUEST_DENIED, WARNS, "nothing, if web2 is a physical node, or no node",
+        ask_doctor();
+        give_pairs(); ask_for_unknown_node()->target = "web2")
 FINDS(a_request_was_refused, PROBLEM_REQUEST_REFUSED, WARNS, "copy the key", ask_doctor();
         see(REQUEST_REFUSED, FENCE_CAUSE_UNKNOWN_KEY, ""))

@@ -214,7 +214,6 @@ FINDS(two_keys_are_equal, PROBLEM_KEY_DUPLICATE, FAILS, "write key:all", add_fin
 FINDS(the_old_key_equals_another, PROBLEM_KEY_DUPLICATE_LEGACY, FAILS, "away", add_finding(PROBLEM_KEY_DUPLICATE, "k", "web", "fence_xvm"))
 FINDS(never_matches_nothing, PROBLEM_NEVER_UNMATCHED_MISSPELLED, WARNS, "mean db1", add_finding(PROBLEM_NEVER_UNMATCHED, "bd1", "", "db1"))
 FINDS(labels_are_invalid, PROBLEM_LABELS_INVALID, WARNS, "db1: too long", add_finding(PROBLEM_LABELS_INVALID, "db1", "too long", ""))
-FINDS(a_node_was_wrong, PROBLEM_WRONG_NODE, WARNS, "node2", add_finding(PROBLEM_WRONG_NODE, "node2", "it is web2", ""))
 FINDS(a_node_is_ambiguous, PROBLEM_NODE_AMBIGUOUS, FAILS, "on web1", add_finding(PROBLEM_NODE_AMBIGUOUS, "node2", "twice", "web1"))
 FINDS(nodes_come_by_multicast, PROBLEM_NODE_NAMES_MULTICAST, WARNS, "10.0.0.1 sends", add_finding(PROBLEM_NODE_NAMES_MULTICAST, "10.0.0.1", "", ""))
 FINDS(a_guest_runs_twice, PROBLEM_MEMBER_RUNS_TWICE, FAILS, "on kvm1 and on kvm2", add_finding(PROBLEM_MEMBER_RUNS_TWICE, "web2", "kvm1", "kvm2"))

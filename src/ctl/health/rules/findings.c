@@ -154,6 +154,8 @@ static void add_findings(const HostFacts *f, bool of_maintenance, Problems *out)
         for (size_t i = 0; i < f->executor.n_findings; i++) {
                 const Finding *finding = &f->executor.findings[i];
 
+                if (finding->kind == PROBLEM_WRONG_NODE) /* see wrong-nodes.c */
+                        continue;
                 if ((key_for(f, finding) == PROBLEM_PEER_UNREACHABLE_MAINTENANCE) == of_maintenance)
                         add_finding(f, finding, out);
         }

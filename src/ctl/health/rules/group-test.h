@@ -45,10 +45,6 @@ typedef struct RealTest { /* NOLINT(clang-analyzer-optin.performance.Padding): o
 void judge_group_test(const char *group, const HealthMember *members, size_t n, Problems *out);
 void judge_real_test(const RealTest *test, Problems *out);
 
-static inline const char *health_member_node(const HealthMember *member) {
-        return *member->node ? member->node : member->name;
-}
-
 static inline const char *record_requester(const HistoryRecord *record) {
         return *record->source ? record->source : "an unknown client";
 }

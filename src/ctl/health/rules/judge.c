@@ -21,6 +21,7 @@ static const RuleRow rules[] = {
         { judge_configuration_check, SCOPE_HOST, .is_costly = true },
         { judge_executor, SCOPE_EXECUTOR },
         { judge_findings, SCOPE_EXECUTOR },
+        { judge_wrong_nodes, SCOPE_EXECUTOR },
         { judge_configuration, SCOPE_HOST },
         { judge_cluster, SCOPE_HOST },
         { judge_link_names, SCOPE_HOST, .is_costly = true },

@@ -17,6 +17,10 @@ typedef struct HealthMember { /* NOLINT(clang-analyzer-optin.performance.Padding
         const MemberFacts *facts;
 } HealthMember;
 
+static inline const char *health_member_node(const HealthMember *member) {
+        return *member->node ? member->node : member->name;
+}
+
 /* It is not on this host, as AllowAbsent= permits. */
 static inline bool health_member_is_elsewhere(const HealthMember *member) {
         return member->verdict.cause == MEMBER_CAUSE_ELSEWHERE;

@@ -5,6 +5,7 @@
 
 #include "conf/suggestion.h"
 #include "health/rules/rules.h"
+#include "protocol/wire.h"
 #include "util/host-map.h"
 
 #include <assert.h>
@@ -42,7 +43,7 @@ static const struct {
         [FENCE_CAUSE_UNIDENTIFIED] = { BEARS_ON_NOBODY, PROBLEM_ANY_UNIDENTIFIED },
         [FENCE_CAUSE_NOT_FOUND] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNKNOWN_DOMAIN },
         [FENCE_CAUSE_AMBIGUOUS] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_AMBIGUOUS },
-        [FENCE_CAUSE_DISPUTED] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_NODE_CONFLICT },
+        [FENCE_CAUSE_DISPUTED] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNREACHABLE },
         [FENCE_CAUSE_WRONG_NODE] = { BEARS_ON_NAMES, PROBLEM_ANY_WRONG_NODE },
         [FENCE_CAUSE_UNREACHABLE] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNREACHABLE },
         [FENCE_CAUSE_UNPROVEN] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_NOT_OFF },
@@ -95,21 +96,9 @@ static bool runs_here(const MemberFacts *member) {
 /* The first member whose node has that name, or NULL. */
 static const HealthMember *find_node(const HostFacts *f, const HealthMember *members, const char *node) {
         for (const HealthMember *member = members; member < members + f->n_members; member++)
-                if (strcasecmp(*member->node ? member->node : member->name, node) == 0)
+                if (strcasecmp(health_member_node(member), node) == 0)
                         return member;
         return NULL;
-}
-
-/* A member without a pair may be a node of the same name. */
-static bool is_node_of_another_group(
-        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
-        const char *group = find_group(f, request);
-
-        for (const HealthMember *member = members; member < members + f->n_members; member++)
-                if (streq(member->group, group) &&
-                        (!*member->node || strcasecmp(member->node, request->target) == 0))
-                        return false;
-        return find_node(f, members, request->target);
 }
 
 /* The key is one of this host's, so its holder is no stranger, and no group has it, so it is not that of another cluster. Returns the
@@ -126,10 +115,56 @@ static const char *find_group_without_key(
         return domain ? domain->group : node ? node->group : NULL;
 }
 
+/* What was meant */
+
+static bool have_same_short_name(const char *a, const char *b) {
+        size_t n = strcspn(a, ".");
+
+        return n > 0 && strcspn(b, ".") == n && strncasecmp(a, b, n) == 0;
+}
+
+static const char *number_of(const char *name) {
+        return name + strcspn(name, "0123456789");
+}
+
+/* A name with another number is that of another machine. */
+static bool is_misspelling(const char *written, const char *name) {
+        Suggestion suggestion = {};
+
+        suggestion_consider(&suggestion, written, name);
+        return *suggestion.name && streq(number_of(written), number_of(name));
+}
+
+static bool plausibly_names(const SeenRequest *request, const HealthMember *member) {
+        const char *target = request->target;
+
+        if (request->cause == FENCE_CAUSE_UNKNOWN_NODE)
+                return !*member->node && host_map_is_plain(target) &&
+                       strcasecmp(target, member->name) != 0 && have_same_short_name(target, member->name);
+        return request->cause == FENCE_CAUSE_UNKNOWN_DOMAIN &&
+               (have_same_short_name(target, member->name) || have_same_short_name(target, member->node) ||
+                       is_misspelling(target, member->name));
+}
+
+/* The member of the requester's group that an unknown name stands for, or NULL. */
+static const HealthMember *find_meant(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        const char *group = find_group(f, request);
+
+        for (const HealthMember *member = members; member < members + f->n_members; member++)
+                if (streq(member->group, group) && plausibly_names(request, member))
+                        return member;
+        return NULL;
+}
+
+/* Pacemaker also asks for physical nodes, and for whatever name an administrator types. But a UUID comes from a map. */
 static Bearing find_bearing(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        bool is_unknown = request->cause == FENCE_CAUSE_UNKNOWN_NODE ||
+                          (request->cause == FENCE_CAUSE_UNKNOWN_DOMAIN && !wire_is_uuid(request->target));
+
         if (find_group_without_key(f, members, request))
                 return BEARS_ON_ATTEMPT;
-        if (request->cause == FENCE_CAUSE_UNKNOWN_NODE && is_node_of_another_group(f, members, request))
+        if (is_unknown && !find_meant(f, members, request))
                 return BEARS_ON_NOBODY;
         return causes[request->cause].bearing;
 }
@@ -176,42 +211,6 @@ static bool has_closed_path(const HostFacts *f, const SeenRequest *request) {
         return n_failures > 1 || request->cause != FENCE_CAUSE_NO_CHALLENGE;
 }
 
-static bool have_same_label(const char *node, const char *label) {
-        return strcspn(node, ".") == strlen(label) && strncasecmp(node, label, strlen(label)) == 0;
-}
-
-/* The member that the requester has most likely meant, or NULL. That is a guess, so no cure may act on it without a person. */
-static const HealthMember *guess_target(
-        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
-        const char *group = find_group(f, request);
-        _cleanup_free_ char *label =
-                text_format("%.*s", (int) strcspn(request->target, "."), request->target);
-        const HealthMember *nearest = NULL, *other = NULL;
-        Suggestion best = {};
-        size_t n_others = 0;
-
-        for (const HealthMember *member = members; member < members + f->n_members; member++) {
-                const Suggestion before = best;
-
-                if (!streq(member->group, group) || request_is_from(request, member->facts))
-                        continue;
-                /* A similar name is more likely a new node than a second name of one that has its pair. */
-                if (request->cause == FENCE_CAUSE_UNKNOWN_NODE && *member->node &&
-                        !have_same_label(member->node, label)) {
-                        n_others++;
-                        continue;
-                }
-                other = member;
-                n_others++;
-                suggestion_consider(&best, label, member->name);
-                if (*member->node)
-                        suggestion_consider(&best, label, member->node);
-                if (!streq(best.name, before.name))
-                        nearest = member;
-        }
-        return nearest ?: n_others == 1 ? other : NULL;
-}
-
 /* By a fence of the same requester, of the same target, or of the requester itself, as after a split. */
 static bool was_followed_by_fence(const HostFacts *f, const SeenRequest *request, const char *target_uuid) {
         bool is_attempt = causes[request->cause].bearing == BEARS_ON_ATTEMPT;
@@ -245,6 +244,9 @@ static bool has_failed_attempt(const HostFacts *f, const SeenRequest *request) {
                 return false;
         if (target && is_left_to_other_host(target))
                 return false;
+        if (target && *target->uuid && request->cause == FENCE_CAUSE_NOT_FOUND &&
+                target->answer.fenceable == HEALTH_YES)
+                return false;
         return request->end_usec > f->executor.loaded_usec &&
                !was_followed_by_fence(f, request, request->target_uuid);
 }
@@ -253,7 +255,7 @@ static bool has_failed_attempt(const HostFacts *f, const SeenRequest *request) {
 static bool has_wrong_name(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
         const MemberFacts *requester = find_requester(f, request),
                           *named = facts_find_member(f, request->target);
-        const HealthMember *meant = guess_target(f, members, request);
+        const HealthMember *meant = find_meant(f, members, request);
 
         if (requester && !streq(requester->host, f->executor.host))
                 return false;
@@ -286,29 +288,37 @@ static char *format_map(const HostFacts *f, const HealthMember *members, const c
                 if (streq(member->group, group))
                         entries[n++] =
                                 (HostMapEntry){ or_null(member->node), member->name, or_null(member->uuid) };
-        return n > 0 ? must(host_map_format(entries, n)) : text_format("NODE:DOMAIN;...");
+        return must(host_map_format(entries, n));
 }
 
 static void add_cure(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problem *p) {
-        const HealthMember *meant = guess_target(f, members, request);
+        const HealthMember *meant = find_meant(f, members, request);
         const char *without_key = find_group_without_key(f, members, request),
                    *group = without_key ?: find_group(f, request);
-        _cleanup_free_ char *map = format_map(f, members, group),
-                            *pair = text_format("%s=%s",
-                                    meant ? facts_member_word(f, meant->facts) ?: meant->name : "DOMAIN",
-                                    request->target);
-        char device[DEVICE_ID_SIZE];
         ProblemKey cure = without_key ? PROBLEM_ANY_NO_GROUP : causes[request->cause].cure;
+        char device[DEVICE_ID_SIZE];
 
+        if (cure == PROBLEM_ANY_UNKNOWN_NODE && meant && *group) {
+                _cleanup_free_ char *pair = text_format(
+                        "%s=%s", facts_member_word(f, meant->facts) ?: meant->name, request->target);
+
+                problem_amend(p, PROBLEM_ANY_UNPAIRED_NODE, "target", request->target, "group", group,
+                        "meant", meant->name, "pair", pair, "options",
+                        f->executor.n_hosts > 1 ? " --no-channel --all-hosts" : " --no-channel");
+                return;
+        }
         /* Without a group, a map of this host's domains would lack the nodes on other hosts. */
-        if (cure == PROBLEM_ANY_UNKNOWN_DOMAIN && !*group)
+        _cleanup_free_ char *map = *group ? format_map(f, members, group) : NULL;
+        bool has_map = map && *map;
+        if (cure == PROBLEM_ANY_UNKNOWN_DOMAIN && !has_map)
                 cure = PROBLEM_ANY_UNKNOWN_DOMAIN_NO_MAP;
-        host_map_device_id(*group ? group : "GROUP", device);
-        problem_amend(p, cure, "target", request->target, "group", *group ? group : "GROUP", "meant",
-                meant ? meant->name : "DOMAIN", "pair", pair, "options",
-                f->executor.n_hosts > 1 ? " --no-channel --all-hosts" : " --no-channel", "device", device,
-                "map", map);
+        if (cure == PROBLEM_ANY_WRONG_NODE && !has_map)
+                cure = PROBLEM_ANY_WRONG_NODE_NO_MAP;
+        host_map_device_id(group, device);
+        _cleanup_free_ char *which_group = *group ? text_format("group %s", group) : NULL;
+        problem_amend(p, cure, "target", request->target, "which_group", which_group ?: "that group",
+                "device", device, "map", map);
 }
 
 static void add_failure(

@@ -29,3 +29,4 @@ Rule judge_passed_checks; /* passed.c */
 Rule judge_requesters; /* requesters.c */
 Rule judge_requests, judge_rejections; /* requests.c */
 Rule judge_waiting; /* waiting.c */
+Rule judge_wrong_nodes; /* wrong-nodes.c */

@@ -125,7 +125,7 @@ static bool is_listed(const Health *h, json_object *entry) {
         const char *id = get_string(entry, "id");
         ProblemKey kind = problem_entry_kind(entry);
         bool is_common = kind == PROBLEM_GROUPS_DIFFER || kind == PROBLEM_NO_DOMAINS ||
-                         kind == PROBLEM_SHARED_STORAGE;
+                         kind == PROBLEM_SHARED_STORAGE || kind == PROBLEM_WRONG_NODE;
 
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *p = h->problems.list[i];
