@@ -36,6 +36,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'ipc/ipc.c',
         'protocol/action.c',
         'protocol/extension.c',
+        'protocol/node-report.c',
         'protocol/trial.c',
         'protocol/wire.c',
         'state/directories.c',
@@ -59,7 +60,7 @@ if not want_host
 endif
 
 policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
-        'policy/declaration.c', 'policy/limits.c', 'policy/nodes.c', 'policy/policy-file.c',
+        'policy/declaration.c', 'policy/limits.c', 'policy/nodes.c', 'policy/policy-file.c', 'policy/sightings.c', 'policy/testimony.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', 'policy/slips.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', dependencies: [shared_dep, libxml2]))

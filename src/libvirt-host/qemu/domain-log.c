@@ -171,6 +171,15 @@ LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
         return instance->is_incoming && instance->stop != LOG_STOP_SAVED ? LOG_END_ARRIVAL : LOG_END_HERE;
 }
 
+uint64_t log_stopped_since(const LogInstance *instance, uint64_t boot_usec, uint64_t now_usec) {
+        if (!instance->is_read || instance->stop_usec == UINT64_MAX)
+                return 0;
+        if (instance->stop != LOG_STOP_NONE)
+                return instance->stop_usec;
+        /* The host has lost its power, or libvirt has yet to log the stop. */
+        return instance->start_usec < boot_usec ? instance->start_usec ?: 1 : now_usec;
+}
+
 uint64_t log_mark(const LogInstance *instance) {
         return instance->migration_usec ?: instance->start_usec;
 }

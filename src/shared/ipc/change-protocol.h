@@ -93,6 +93,7 @@ typedef enum ChangeDetail {
 /* The last instance in a domain's log. */
 typedef struct LogReport {
         uint64_t mark; /* log_mark() */
+        uint64_t stopped_usec; /* log_stopped_since() */
         uint32_t end; /* LogEnd */
         char uuid[DOMAIN_UUID_SIZE]; /* or "" */
 } LogReport;
@@ -123,4 +124,4 @@ typedef struct DomainReport {
 static_assert(sizeof(DomainReport) == 440, "see IPC_VERSION");
 static_assert(sizeof(ChangeRequest) == 320, "see IPC_VERSION");
 /* i386 pads this less. */
-static_assert(_Alignof(uint64_t) < 8 || sizeof(ChangeReply) == 320, "see IPC_VERSION");
+static_assert(_Alignof(uint64_t) < 8 || sizeof(ChangeReply) == 328, "see IPC_VERSION");

@@ -18,12 +18,15 @@
 #include "ipc/ipc.h"
 #include "protocol/action.h"
 
+#include <net/ethernet.h>
+
 enum {
         WORKER_NAME_SIZE = DOMAIN_NAME_SIZE, /* libvirt names are longer than the wire's 63 bytes */
         WORKER_UUID_SIZE = DOMAIN_UUID_SIZE,
         WORKER_MESSAGE_SIZE = 256,
         WORKER_PROOF_SIZE = 32,
         WORKER_PORT_SIZE = 16, /* name of a network interface */
+        WORKER_MACS_MAX = 8, /* of a domain; further interfaces are left out */
         WORKER_LABELS_SIZE = DOMAIN_LABELS_SIZE, /* see labels.h */
         WORKER_DOMAINS_MAX = 16384, /* in a list */
         WORKER_RECORDS_MAX = 2 * WORKER_DOMAINS_MAX, /* a domain may have several ports */
@@ -39,7 +42,8 @@ enum {
 typedef enum WorkerJobKind {
         /* Checks that the backend's daemon responds. With WORKER_OK, a `message` says that it does not, but that fences work */
         WORKER_JOB_PING = 1,
-        /* Looks up the domain with the name or UUID `target`, and its power state */
+        /* Looks up the domain with the name or UUID `target`, and its power state. If it is off and there are no peers, also returns a record
+         * for each of its interfaces */
         WORKER_JOB_RESOLVE,
         /* Executes `request` and verifies the result */
         WORKER_JOB_ACT,
@@ -76,9 +80,11 @@ typedef enum WorkerJobFlags {
         WORKER_JOB_FENCES = 1 << 5, /* ABSENCE: for an off or reboot, so no earlier image may be restored */
         WORKER_JOB_CANCELS_START = 1 << 6, /* ABSENCE: for an off, so a held start is dropped */
         WORKER_JOB_MAY_BE_ABSENT = 1 << 7, /* RESOLVE, ACT: AllowAbsent= has the domain */
-        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_MAY_BE_ABSENT | WORKER_JOB_FENCES | WORKER_JOB_CANCELS_START |
-                                WORKER_JOB_CHECK_CHANGE | WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS |
-                                WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
+        /* LIST: the MAC addresses of the running domains, too; one call for each. RESOLVE: the interfaces of any stopped domain */
+        WORKER_JOB_MACS = 1 << 8,
+        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_MACS | WORKER_JOB_MAY_BE_ABSENT | WORKER_JOB_FENCES |
+                                WORKER_JOB_CANCELS_START | WORKER_JOB_CHECK_CHANGE | WORKER_JOB_HAS_PEERS |
+                                WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
 
 typedef struct WorkerJob {
@@ -163,6 +169,8 @@ typedef struct ResolveReport {
         uint32_t obstacle; /* Obstacle */
         /* With HAS_PEERS, unless it runs here: how long ago it was last started here. Also with WORKER_NOT_FOUND. 0 if unknown */
         uint32_t started_msec;
+        uint32_t
+                stopped_sec; /* with its interfaces: it has not run here since then (CLOCK_REALTIME, rounded up). 0 if unknown */
         /* Its CPUs run. Unlike POWER_ON, that is never true for both ends of a migration at once */
         uint8_t is_executing;
         /* It may be migrating in and still running on the source; or, if it is not running here, it has migrated out or was on another host
@@ -235,7 +243,7 @@ typedef enum WorkerState {
         WORKER_STATE_SHUTOFF = 5,
 } WorkerState;
 
-/* A domain in a list, or with LIST_PORTS and IDENTIFY_PORT one of its interfaces. The flags are 0 or 1. */
+/* A domain in a list, or with LIST_PORTS, IDENTIFY_PORT and RESOLVE one of its interfaces. The flags are 0 or 1. */
 typedef struct WorkerRecord {
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
@@ -246,14 +254,16 @@ typedef struct WorkerRecord {
         uint8_t transient; /* with HAS_PEERS or CHECK_CHANGE */
         uint8_t ungated; /* between hosts: the sender's groups cannot fence it */
 
-        char port[WORKER_PORT_SIZE]; /* IDENTIFY_PORT sets only this */
+        char port
+                [WORKER_PORT_SIZE]; /* IDENTIFY_PORT sets only this. RESOLVE: the bridge of the interface, or "" */
         uint8_t is_protected; /* that port, against spoofing */
+        struct ether_addr macs[WORKER_MACS_MAX]; /* those that are unused are zero */
 } WorkerRecord;
 
 static_assert(sizeof(ActReport) >= sizeof(ResolveReport) && sizeof(ActReport) >= sizeof(BackendReport),
         "see WorkerEvent");
 static_assert(sizeof(WorkerGrant) == 16, "see IPC_VERSION");
-static_assert(sizeof(WorkerRecord) == 442, "see IPC_VERSION");
+static_assert(sizeof(WorkerRecord) == 490, "see IPC_VERSION");
 /* i386 pads these less. */
 static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerJob) == 1536, "see IPC_VERSION");
 static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerEvent) == 752, "see IPC_VERSION");

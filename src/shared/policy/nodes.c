@@ -29,6 +29,23 @@ NodeNames node_names_for(const Policy *policy, const Requester *requester) {
         return names;
 }
 
+NodeNames node_names_of(const Policy *policy, const PolicyDomain *domain) {
+        return (NodeNames){ policy, policy_groups_of(policy, domain) };
+}
+
+bool node_names_narrow(NodeNames *names, const PolicyDomain *domain) {
+        PolicyGroupSet common = policy_groups_of(names->policy, domain);
+        uint64_t any = 0;
+
+        for (size_t i = 0; i < ELEMENTSOF(common.bits); i++) {
+                common.bits[i] &= names->groups.bits[i];
+                any |= common.bits[i];
+        }
+        if (any)
+                names->groups = common;
+        return any;
+}
+
 static bool counts(const NodeNames *names, const PolicyEntry *e) {
         return policy_group_set_has(&names->groups, e->group);
 }
@@ -76,6 +93,12 @@ const char *node_name_of(const NodeNames *names, const PolicyDomain *domain) {
         const Assignment a = assignment_of(names, domain);
 
         return a.other ? NULL : assigned_node(&a, domain);
+}
+
+const char *node_pair_of(const NodeNames *names, const PolicyDomain *domain) {
+        const Assignment a = assignment_of(names, domain);
+
+        return a.first && !a.other ? a.first->node : NULL;
 }
 
 static bool is_name(const char *text) {
@@ -179,18 +202,41 @@ static void set_other_domain(Reason *ret, const char *node, const char *member, 
                 domain->name);
 }
 
-bool node_contradicts(
-        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
+/* The word of the first domain to which Nodes= gives the node, or NULL. */
+static const char *find_assignee(const NodeNames *names, const char *node) {
         const PolicyTable *nodes = &names->policy->nodes;
 
+        for (size_t i = 0; i < nodes->n; i++)
+                if (assigns(names, &nodes->entries[i], node))
+                        return nodes->entries[i].text;
+        return NULL;
+}
+
+static bool node_contradicts(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
         if (assignment_of(names, domain).first)
                 return !node_is_domain(names, node, domain, ret_reason);
+        const char *other = find_assignee(names, node);
+        if (other)
+                set_other_domain(ret_reason, node, other, domain);
+        return other;
+}
+
+bool node_is_other_member(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
+        const PolicyTable *nodes = &names->policy->nodes;
+        NodeNames common = *names;
+
+        if (!node_names_narrow(&common, domain))
+                return false;
         for (size_t i = 0; i < nodes->n; i++)
-                if (assigns(names, &nodes->entries[i], node)) {
-                        set_other_domain(ret_reason, node, nodes->entries[i].text, domain);
-                        return true;
-                }
-        return false;
+                if (assigns(&common, &nodes->entries[i], node) &&
+                        policy_word_matches(nodes->entries[i].text, domain))
+                        return false;
+        const char *other = find_assignee(&common, node);
+        if (other)
+                set_other_domain(ret_reason, node, other, domain);
+        return other;
 }
 
 bool node_is_disputed(

@@ -17,8 +17,15 @@ typedef struct NodeNames {
 
 NodeNames node_names_for(const Policy *policy, const Requester *requester);
 
+/* Those of the domain's own groups. */
+NodeNames node_names_of(const Policy *policy, const PolicyDomain *domain);
+/* Keeps only the groups that have the domain as a member. False, and no change, if none has. */
+bool node_names_narrow(NodeNames *names, const PolicyDomain *domain);
+
 /* NULL if Nodes= gives the domain several names. */
 const char *node_name_of(const NodeNames *names, const PolicyDomain *domain);
+/* The same, but also NULL if it gives it none. */
+const char *node_pair_of(const NodeNames *names, const PolicyDomain *domain);
 
 typedef struct NodeTarget {
         char text[WIRE_TARGET_MAX + 1]; /* to look up */
@@ -39,8 +46,9 @@ bool node_is_domain(
 bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain,
         const NodeTarget *target, Reason *ret_reason);
 
-/* True, with a reason, if Nodes= gives the domain another node, or the node to another domain. */
-bool node_contradicts(
+/* True, with a reason, if a group of the domain gives the node to another member, and none gives it to this one. A map may have a name for
+ * a node that Nodes= lacks, such as the full one. */
+bool node_is_other_member(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
 /* What a host asks its peers to check when it looks up the domain that it takes for a requester's node. */

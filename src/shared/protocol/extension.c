@@ -6,14 +6,14 @@
 
 #define PREFIX "//"
 
-enum { SEQNO_DIGITS = 8, NODE_REPLY_BIT = 0x10 };
+enum { SEQNO_DIGITS = 8, PART_DIGITS = 2, NODE_REPLY_BIT = 0x10 };
 
-static bool decode_seqno(const char *text, uint8_t ret[static 4]) {
+bool extension_decode_hex(const char *text, uint8_t *ret, size_t size) {
         static const char digits[] = "0123456789abcdef";
 
-        if (strspn(text, digits) < SEQNO_DIGITS)
+        if (strspn(text, digits) < 2 * size)
                 return false;
-        for (size_t i = 0; i < SEQNO_DIGITS; i++)
+        for (size_t i = 0; i < 2 * size; i++)
                 ret[i / 2] = (uint8_t) (ret[i / 2] << 4 | (strchr(digits, text[i]) - digits));
         return true;
 }
@@ -27,10 +27,14 @@ Extension extension_decode(Action action, const char *target) {
         const char letter = target[strlen(PREFIX)], *rest = target + strlen(PREFIX) + 1;
         if (action != ACTION_NULL)
                 is_valid = letter == EXTENSION_NODE && (*rest || !action_has_target(action));
-        else if (decode_seqno(rest, e.seqno)) {
+        else if (extension_decode_hex(rest, e.seqno, sizeof(e.seqno))) {
                 rest += SEQNO_DIGITS;
                 is_valid = letter == EXTENSION_ANNOUNCE || letter == EXTENSION_ANNOUNCE_POLLS ||
                            ((letter == EXTENSION_POLL || letter == EXTENSION_CANCEL) && !*rest);
+                if (letter == EXTENSION_REPORT && extension_decode_hex(rest, &e.part, 1)) {
+                        rest += PART_DIGITS;
+                        is_valid = (e.part == 0) == !*rest;
+                }
         }
         if (!is_valid)
                 return (Extension){};
@@ -40,12 +44,14 @@ Extension extension_decode(Action action, const char *target) {
 }
 
 int extension_encode(const Extension *e, Action action, char ret[static WIRE_TARGET_MAX + 1]) {
-        char seqno[SEQNO_DIGITS + 1] = "", text[2 * WIRE_TARGET_MAX];
+        char seqno[SEQNO_DIGITS + 1] = "", part[PART_DIGITS + 1] = "", text[2 * WIRE_TARGET_MAX];
 
         if (e->kind != EXTENSION_NODE)
                 (void) snprintf(seqno, sizeof(seqno), "%02x%02x%02x%02x", e->seqno[0], e->seqno[1],
                         e->seqno[2], e->seqno[3]);
-        (void) snprintf(text, sizeof(text), PREFIX "%c%s%s", (char) e->kind, seqno, e->node);
+        if (e->kind == EXTENSION_REPORT)
+                (void) snprintf(part, sizeof(part), "%02x", e->part);
+        (void) snprintf(text, sizeof(text), PREFIX "%c%s%s%s", (char) e->kind, seqno, part, e->node);
         if (extension_decode(action, text).kind == EXTENSION_NONE)
                 return -EINVAL;
         memset(ret, 0, WIRE_TARGET_MAX + 1);

@@ -11,6 +11,7 @@
 enum {
         EXTENSION_NODE_MAX = WIRE_TARGET_MAX - 3, /* bytes of a node's name in a request */
         EXTENSION_ANNOUNCED_NODE_MAX = EXTENSION_NODE_MAX - 8, /* and in an announcement */
+        EXTENSION_PART_MAX = EXTENSION_ANNOUNCED_NODE_MAX - 2, /* bytes of a report in one request */
         EXTENSION_POLL_REPLY_SIZE = WIRE_SERIAL_REPLY_SIZE + 4 + 1,
 };
 
@@ -24,16 +25,21 @@ typedef enum ExtensionKind {
         EXTENSION_ANNOUNCE_POLLS = 'W', /* the same, and the host may reply REPLY_PENDING to it */
         EXTENSION_POLL = 'P', /* asks for its result */
         EXTENSION_CANCEL = 'C',
+        EXTENSION_REPORT = 'R', /* it is a monitor, and `node` has a part of the text of node-report.h */
 } ExtensionKind;
 
 typedef struct Extension {
         ExtensionKind kind;
         uint8_t seqno[4]; /* of the other request */
         char node[EXTENSION_NODE_MAX + 1]; /* may be "", unless the action needs a target */
+        uint8_t part; /* EXTENSION_REPORT: 0 opens the report, and has no text */
 } Extension;
 
 /* EXTENSION_NONE for any text that is not a valid extension of this action. */
 Extension extension_decode(Action action, const char *target);
+
+/* Reads 2 * size lower-case hex digits. */
+bool extension_decode_hex(const char *text, uint8_t *ret, size_t size);
 
 /* -EINVAL if the result could not be decoded. */
 int extension_encode(const Extension *e, Action action, char ret[static WIRE_TARGET_MAX + 1]);

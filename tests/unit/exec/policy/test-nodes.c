@@ -90,13 +90,14 @@ Test(nodes, a_map_contradicts_only_what_the_group_states) {
                 const char *node;
                 size_t domain;
                 bool contradicts;
-        } table[] = { { "n1", 0, false }, { "N1", 0, false }, { "n2", 0, true }, { "n1", 1, true },
-                { "n2", 1, false } };
+        } table[] = { { "n1", 0, false }, { "N1", 0, false }, { "n2", 0, false },
+                { "n1.example.com", 0, false }, { "n1", 1, true }, { "n2", 1, false } };
         _cleanup_(policy_unrefp) Policy *p = policy_of("Members=a b\nNodes=a=n1", NULL);
         const NodeNames names = node_names_for(p, &guest);
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                cr_expect_eq(node_contradicts(&names, table[i].node, &domains[table[i].domain], &(Reason){}),
+                cr_expect_eq(
+                        node_is_other_member(&names, table[i].node, &domains[table[i].domain], &(Reason){}),
                         table[i].contradicts, "%zu", i);
 }
 

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "policy/sightings.h"
+#include "basic/names.h"
+
+#include <stdio.h>
+
+enum { SHOWN = 63 }; /* bytes of a name in a description */
+
+bool sighting_is_valid(const Sighting *s) {
+        return s->kind > SIGHTING_NONE && s->kind < N_SIGHTING_KINDS && IS_TEXT(s->node) &&
+               IS_TEXT(s->name) && IS_TEXT(s->labels) && IS_TEXT(s->other_name) && wire_is_uuid(s->uuid) &&
+               (s->node[0] || s->kind == SIGHTING_ELSEWHERE) &&
+               (s->kind == SIGHTING_NOT_NODE ? wire_is_uuid(s->other_uuid) : !s->other_uuid[0]);
+}
+
+void sightings_done(Sightings *all) {
+        free(all->list);
+        *all = (Sightings){};
+}
+
+int sightings_append(Sightings *all, const Sighting *s) {
+        Sighting *list = reallocarray(all->list, all->n + 1, sizeof(*list));
+
+        if (!list)
+                return -ENOMEM;
+        all->list = list;
+        list[all->n++] = *s;
+        return 0;
+}
+
+/* The last one takes its place, so callers go through the table backwards. */
+static void drop(Sightings *all, size_t i) {
+        all->has_changed = all->has_changed || all->list[i].is_kept;
+        all->list[i] = all->list[--all->n];
+}
+
+bool requester_may_fence(const Policy *policy, const Requester *requester, const PolicyDomain *domain) {
+        return policy_check(policy, requester, ACTION_OFF, domain, NULL) == VERDICT_ALLOW ||
+               policy_check(policy, requester, ACTION_REBOOT, domain, NULL) == VERDICT_ALLOW;
+}
+
+/* The domain that is the node may have been given the name of the one that is not. */
+bool sighting_is_about(const Sighting *s, const PolicyDomain *domain) {
+        if (uuid_equal(s->uuid, domain->uuid))
+                return true;
+        return s->kind != SIGHTING_IS_NODE && streq(s->name, domain->name) &&
+               !uuid_equal(s->other_uuid, domain->uuid);
+}
+
+static bool has_node(const Sighting *s, const char *node) {
+        return strcasecmp(s->node, node) == 0;
+}
+
+static bool has_expired(const Sighting *s, uint64_t now_usec) {
+        return !s->is_kept && (now_usec > s->usec + SIGHTING_USEC || now_usec + SIGHTING_USEC < s->usec);
+}
+
+/* A device with a map may know a node by another name than Nodes= does, and has no use for the name of a domain without a pair. */
+static bool differs_from_policy(const Sighting *s, const Policy *policy) {
+        const NodeNames names = node_names_of(policy, SIGHTING_DOMAIN(s));
+
+        if (s->kind == SIGHTING_ELSEWHERE || !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
+                return false;
+        const char *node = s->by_names ? node_name_of(&names, SIGHTING_DOMAIN(s))
+                                       : node_pair_of(&names, SIGHTING_DOMAIN(s));
+        if (s->kind == SIGHTING_NOT_NODE)
+                return node && has_node(s, node);
+        return s->by_names && node && !has_node(s, node);
+}
+
+bool sighting_contradicts(const Sighting *s, const Policy *policy, uint64_t now_usec) {
+        return !has_expired(s, now_usec) && differs_from_policy(s, policy);
+}
+
+static bool outdates(const Sighting *s, const Sighting *old) {
+        bool is_same_domain = sighting_is_about(old, SIGHTING_DOMAIN(s));
+
+        if (s->kind == SIGHTING_ELSEWHERE)
+                return is_same_domain && old->kind == SIGHTING_ELSEWHERE;
+        if (s->kind == SIGHTING_NOT_NODE)
+                return is_same_domain && (old->kind == SIGHTING_NOT_NODE ||
+                                                 (old->kind == SIGHTING_IS_NODE && has_node(old, s->node)));
+        if (is_same_domain)
+                return old->kind != SIGHTING_NOT_NODE || has_node(old, s->node);
+        /* Only with node names is a name unique among the domains that a requester may fence. */
+        return old->kind == SIGHTING_IS_NODE && s->by_names && old->by_names && has_node(old, s->node);
+}
+
+int sightings_add(Sightings *all, const Policy *policy, const Requester *requester, const Sighting *s) {
+        Sighting added = *s;
+        bool is_known = false;
+
+        if (!sighting_is_valid(s))
+                return 0;
+        if (requester ? !requester_may_fence(policy, requester, SIGHTING_DOMAIN(s))
+                      : !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
+                return 0;
+        added.is_kept = s->kind == SIGHTING_ELSEWHERE || differs_from_policy(s, policy);
+        for (size_t i = all->n; i-- > 0;) {
+                const Sighting *old = &all->list[i];
+
+                if (!outdates(s, old) ||
+                        (requester && !requester_may_fence(policy, requester, SIGHTING_DOMAIN(old))))
+                        continue;
+                is_known = is_known || (old->is_kept && old->kind == s->kind);
+                drop(all, i);
+        }
+        if (!added.is_kept && s->kind != SIGHTING_IS_NODE)
+                return 0;
+        all->has_changed = all->has_changed || added.is_kept;
+        return sightings_append(all, &added) ?: added.is_kept && !is_known;
+}
+
+static bool has_run_since(const Sighting *s, const DomainStop *stop) {
+        return stop->ran_usec >= s->usec;
+}
+
+void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const DomainStop *stop) {
+        for (size_t i = all->n; i-- > 0;) {
+                const Sighting *s = &all->list[i];
+
+                if (s->kind == SIGHTING_ELSEWHERE && sighting_is_about(s, domain) && has_run_since(s, stop))
+                        drop(all, i);
+        }
+}
+
+typedef struct Presences {
+        bool exists, runs, other_runs;
+} Presences;
+
+static Presences find_in_list(const Sighting *s, const WorkerRecord *domains, size_t n) {
+        Presences p = {};
+
+        for (const WorkerRecord *d = domains; d && d < domains + n; d++) {
+                bool is_it = sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }),
+                     runs = d->state == WORKER_STATE_RUNNING;
+
+                p.exists = p.exists || is_it;
+                p.runs = p.runs || (is_it && runs);
+                p.other_runs = p.other_runs || (runs && uuid_equal(s->other_uuid, d->uuid));
+        }
+        return p;
+}
+
+/* That the other domain has stopped is not enough: that may be the failure for which its node is fenced. */
+static bool has_ended(const Sighting *s, Presences p, bool is_complete) {
+        if (s->kind == SIGHTING_ELSEWHERE && p.runs)
+                return true;
+        if (!is_complete)
+                return false;
+        if (s->kind == SIGHTING_NOT_NODE && s->was_stopped && p.runs && !p.other_runs)
+                return true;
+        return s->is_kept ? !p.exists : !p.runs;
+}
+
+void sightings_review_list(
+        Sightings *all, const WorkerRecord *domains, size_t n, bool is_complete, uint64_t now_usec) {
+        for (size_t i = all->n; i-- > 0;) {
+                const Sighting *s = &all->list[i];
+
+                if (has_expired(s, now_usec) || has_ended(s, find_in_list(s, domains, n), is_complete))
+                        drop(all, i);
+        }
+}
+
+void sightings_review_policy(Sightings *all, const Policy *policy) {
+        for (size_t i = all->n; i-- > 0;) {
+                Sighting *s = &all->list[i];
+
+                if (!policy_is_fenceable(policy, SIGHTING_DOMAIN(s)) ||
+                        (s->kind == SIGHTING_NOT_NODE && !differs_from_policy(s, policy)))
+                        drop(all, i);
+                else if (s->kind == SIGHTING_IS_NODE && s->is_kept && !differs_from_policy(s, policy)) {
+                        s->is_kept = false;
+                        all->has_changed = true;
+                }
+        }
+}
+
+/* Without a map, an administrator may have Pacemaker fence a domain by its own name. */
+static bool means_other_node(const Sighting *s, const SightingTarget *target) {
+        return target->node[0] && !has_node(s, target->node) &&
+               (target->by_names || !policy_word_matches(target->node, &target->domain));
+}
+
+static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t now_usec) {
+        if (!sighting_is_about(s, &target->domain) || has_expired(s, now_usec))
+                return false;
+        if (s->kind == SIGHTING_ELSEWHERE)
+                return target->stop.counts_as_off && !has_run_since(s, &target->stop);
+        return s->kind == SIGHTING_NOT_NODE ? has_node(s, target->node) : means_other_node(s, target);
+}
+
+const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec) {
+        for (size_t i = 0; i < all->n; i++)
+                if (forbids(&all->list[i], target, now_usec))
+                        return &all->list[i];
+        return NULL;
+}
+
+/* Without groups, the old copy of any guest would stop the devices of all clusters. */
+static bool concerns(
+        const Sighting *s, const Policy *policy, const Requester *requester, uint64_t now_usec) {
+        bool is_fault = s->kind == SIGHTING_ELSEWHERE ? policy_n_groups(policy) > 0
+                                                      : sighting_contradicts(s, policy, now_usec);
+
+        return is_fault && requester_may_fence(policy, requester, SIGHTING_DOMAIN(s));
+}
+
+bool sightings_concern(
+        const Sightings *all, const Policy *policy, const Requester *requester, uint64_t now_usec) {
+        for (size_t i = 0; i < all->n; i++)
+                if (concerns(&all->list[i], policy, requester, now_usec))
+                        return true;
+        return false;
+}
+
+/* Two clusters with maps may have one key. */
+static bool is_of_other_cluster(const Sighting *s, const Testimony *t) {
+        NodeNames names = node_names_for(t->policy, t->requester);
+
+        for (const WorkerRecord *d = t->domains; !t->by_names && d < t->domains + t->n; d++)
+                if (uuid_equal(d->uuid, requester_uuid(t->requester)) &&
+                        node_names_narrow(&names, &(PolicyDomain){ d->name, d->uuid, d->labels }))
+                        return !node_names_narrow(&names, SIGHTING_DOMAIN(s));
+        return false;
+}
+
+static bool would_be_refused(const Sighting *s, const Testimony *t, uint64_t now_usec) {
+        if (s->kind != SIGHTING_ELSEWHERE)
+                return t->by_names || !s->by_names;
+        for (size_t i = 0; i < t->n; i++) {
+                const WorkerRecord *d = &t->domains[i];
+
+                if (forbids(s, &(SightingTarget){ { d->name, d->uuid, d->labels }, "", .stop = t->stops[i] },
+                            now_usec))
+                        return true;
+        }
+        return false;
+}
+
+const Sighting *sightings_fail_monitor(const Sightings *all, const Testimony *t, uint64_t now_usec) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Sighting *s = &all->list[i];
+
+                if (concerns(s, t->policy, t->requester, now_usec) && !is_of_other_cluster(s, t) &&
+                        would_be_refused(s, t, now_usec))
+                        return s;
+        }
+        return NULL;
+}
+
+void sighting_describe(const Sighting *s, char ret[static SIGHTING_TEXT_SIZE]) {
+        if (s->kind == SIGHTING_IS_NODE)
+                (void) snprintf(ret, SIGHTING_TEXT_SIZE,
+                        "the cluster has shown that the domain %.*s is the node %s", SHOWN, s->name,
+                        s->node);
+        else if (s->kind == SIGHTING_NOT_NODE)
+                (void) snprintf(ret, SIGHTING_TEXT_SIZE,
+                        "the cluster has shown that the node %s is the domain %.*s, not %.*s", s->node,
+                        SHOWN, s->other_name, SHOWN, s->name);
+        else if (s->node[0])
+                (void) snprintf(ret, SIGHTING_TEXT_SIZE,
+                        "the node %s has answered while the domain %.*s was stopped", s->node, SHOWN,
+                        s->name);
+        else
+                (void) snprintf(ret, SIGHTING_TEXT_SIZE,
+                        "the MAC address of the domain %.*s was in use on its bridge while it was stopped",
+                        SHOWN, s->name);
+        utf8_make_printable(ret, strlen(ret));
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What the running cluster has shown about its domains, and which requests that forbids. No I/O; times are CLOCK_REALTIME.
+ *
+ * There are two witnesses: an agent, which reports the nodes that answer it, and this host's bridges. A sighting only refuses. It is about one
+ * domain, and only a requester that may fence that domain can cause or end it. */
+
+#include "ipc/worker-protocol.h"
+#include "policy/nodes.h"
+#include "protocol/node-report.h"
+
+/* A sign of life counts only this long after the stop, since a switch may reflect the last frames. */
+#define SIGHTING_MARGIN_USEC (2 * USEC_PER_SEC)
+/* For a sighting that has agreed with the configuration. Each monitor renews it. */
+#define SIGHTING_USEC (10 * 60 * USEC_PER_SEC)
+
+/* The numbers are sent to peers. */
+typedef enum SightingKind {
+        SIGHTING_NONE = 0,
+        SIGHTING_IS_NODE = 1,
+        SIGHTING_NOT_NODE = 2, /* the configuration takes the domain for the node, but `other` is that */
+        SIGHTING_ELSEWHERE =
+                3, /* it is stopped, and its guest has shown a sign of life since. `node` is "" if a bridge has seen that */
+        N_SIGHTING_KINDS,
+} SightingKind;
+
+typedef struct Sighting {
+        uint32_t kind; /* SightingKind */
+        uint8_t by_names; /* the cluster's fence device has node_names=1 */
+        uint8_t was_stopped; /* NOT_NODE */
+        uint8_t is_kept; /* it has contradicted the configuration, so it does not expire, and is stored */
+        uint64_t usec;
+        char node[WIRE_TARGET_MAX + 1];
+        char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
+        char other_name[DOMAIN_NAME_SIZE], other_uuid[DOMAIN_UUID_SIZE];
+} Sighting;
+
+#define SIGHTING_DOMAIN(s) (&(const PolicyDomain){ (s)->name, (s)->uuid, (s)->labels })
+
+/* For one that was read from a file or a peer. */
+bool sighting_is_valid(const Sighting *s);
+
+/* At most one of each kind for a domain. A zeroed one is empty. */
+typedef struct Sightings {
+        Sighting *list;
+        size_t n;
+        bool has_changed; /* in those that are kept. The owner resets it */
+} Sightings;
+
+void sightings_done(Sightings *all);
+/* Checks nothing. -ENOMEM. */
+int sightings_append(Sightings *all, const Sighting *s);
+
+/* What a host tells its peers after a report. */
+typedef struct PeerSightings {
+        Requester requester;
+        Sightings found;
+} PeerSightings;
+
+/* What a lookup has found about a domain. Zero asserts nothing. */
+typedef struct DomainStop {
+        bool counts_as_off; /* this host would report it as off, or start it */
+        uint64_t since_usec; /* it has not run on a known host since then; 0 if unknown */
+        uint64_t ran_usec; /* it has run on a known host then */
+} DomainStop;
+
+/* The witnesses */
+
+typedef struct Testimony {
+        const Policy *policy;
+        const Requester *requester;
+        bool by_names;
+        const NodeReport *report;
+        uint64_t usec; /* all of its answers are later */
+        const WorkerRecord *domains; /* of all hosts, with the MAC addresses that are known */
+        const DomainStop *stops; /* for each of those */
+        size_t n;
+} Testimony;
+
+/* True if the DomainStop and the MAC addresses of this stopped domain matter. */
+bool testimony_needs_stop(const Testimony *t, const Sightings *all, const WorkerRecord *domain);
+
+/* Appends what the report shows to *ret, for sightings_add() on each host. -ENOMEM. */
+int testimony_judge(const Testimony *t, Sightings *ret);
+
+/* For a sign of life of the domain's guest at that time, from either witness. SIGHTING_NONE if it shows nothing. */
+Sighting sighting_of_life(
+        const PolicyDomain *domain, const char *node, const DomainStop *stop, uint64_t usec);
+
+/* The table */
+
+/* Replaces what the sighting outdates. requester: NULL for this host's own evidence. Returns 1 if it is a new contradiction, 0, or -ENOMEM. */
+int sightings_add(Sightings *all, const Policy *policy, const Requester *requester, const Sighting *s);
+
+/* These three end the sightings whose cause has gone. is_complete: all hosts have answered. */
+void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const DomainStop *stop);
+void sightings_review_list(
+        Sightings *all, const WorkerRecord *domains, size_t n, bool is_complete, uint64_t now_usec);
+void sightings_review_policy(Sightings *all, const Policy *policy);
+
+/* The verdicts */
+
+typedef struct SightingTarget {
+        PolicyDomain domain;
+        const char *node; /* that the requester means, or "" */
+        bool by_names; /* this host has translated that node */
+        DomainStop stop;
+} SightingTarget;
+
+/* The sighting that forbids a request for this target, or NULL. It is valid until the table changes. */
+const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec);
+
+/* True if it shows that a pair is wrong or missing. */
+bool sighting_contradicts(const Sighting *s, const Policy *policy, uint64_t now_usec);
+
+/* True if a monitor of this requester may have to fail. The second tells, once the lookups are made; the report is not used. */
+bool sightings_concern(
+        const Sightings *all, const Policy *policy, const Requester *requester, uint64_t now_usec);
+const Sighting *sightings_fail_monitor(const Sightings *all, const Testimony *t, uint64_t now_usec);
+
+enum { SIGHTING_TEXT_SIZE = 256 };
+
+/* What was seen, as a clause. */
+void sighting_describe(const Sighting *s, char ret[static SIGHTING_TEXT_SIZE]);
+
+/* For testimony.c. */
+bool requester_may_fence(const Policy *policy, const Requester *requester, const PolicyDomain *domain);
+/* By UUID or by name, since each host may define a name with a UUID of its own. */
+bool sighting_is_about(const Sighting *s, const PolicyDomain *domain);

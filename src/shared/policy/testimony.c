@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Makes sightings of what a witness has seen. See sightings.h. */
+
+#include "basic/names.h"
+#include "policy/sightings.h"
+
+static PolicyDomain domain_of(const WorkerRecord *d) {
+        return (PolicyDomain){ d->name, d->uuid, d->labels };
+}
+
+static bool runs(const WorkerRecord *d) {
+        return d->state == WORKER_STATE_RUNNING;
+}
+
+static bool has_mac(const WorkerRecord *d, const struct ether_addr *mac) {
+        for (size_t i = 0; i < WORKER_MACS_MAX && !mac_is_zero(&d->macs[i]); i++)
+                if (mac_equal(&d->macs[i], mac))
+                        return true;
+        return false;
+}
+
+static bool may_fence(const Testimony *t, const WorkerRecord *d) {
+        const PolicyDomain domain = domain_of(d);
+
+        return requester_may_fence(t->policy, t->requester, &domain);
+}
+
+/* True if a fence of that node is meant for this domain. Of a device with a map, the host knows only what Nodes= says. */
+static bool is_paired(const Testimony *t, const NodeNames *names, const WorkerRecord *d, const char *node) {
+        const PolicyDomain domain = domain_of(d);
+        const char *name = t->by_names ? node_name_of(names, &domain) : node_pair_of(names, &domain);
+
+        return name && strcasecmp(name, node) == 0 && may_fence(t, d);
+}
+
+static Sighting sighting_new(
+        SightingKind kind, const PolicyDomain *domain, const char *node, uint64_t usec) {
+        Sighting s = { kind, .usec = usec };
+
+        COPY_STRING(s.node, node);
+        COPY_STRING(s.name, domain->name);
+        COPY_STRING(s.uuid, domain->uuid);
+        COPY_STRING(s.labels, domain->labels);
+        return s;
+}
+
+static bool was_stopped_at(const DomainStop *stop, uint64_t usec) {
+        return stop->since_usec != 0 && stop->since_usec < usec &&
+               usec - stop->since_usec > SIGHTING_MARGIN_USEC;
+}
+
+Sighting sighting_of_life(
+        const PolicyDomain *domain, const char *node, const DomainStop *stop, uint64_t usec) {
+        return stop->counts_as_off && was_stopped_at(stop, usec)
+                       ? sighting_new(SIGHTING_ELSEWHERE, domain, node, usec)
+                       : (Sighting){};
+}
+
+bool testimony_needs_stop(const Testimony *t, const Sightings *all, const WorkerRecord *d) {
+        const NodeNames names = node_names_for(t->policy, t->requester);
+        const PolicyDomain domain = domain_of(d);
+
+        for (size_t i = 0; i < t->report->n; i++)
+                if (is_paired(t, &names, d, t->report->nodes[i].name))
+                        return true;
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i].kind == SIGHTING_ELSEWHERE && sighting_is_about(&all->list[i], &domain))
+                        return may_fence(t, d);
+        return false;
+}
+
+static const WorkerRecord *find_running(const Testimony *t, const char *uuid) {
+        for (const WorkerRecord *d = t->domains; uuid[0] && d < t->domains + t->n; d++)
+                if (runs(d) && uuid_equal(d->uuid, uuid))
+                        return d;
+        return NULL;
+}
+
+/* The guests of two labs on separate networks may have the same MAC addresses. The one that contradicts least is taken. */
+static const WorkerRecord *find_by_mac(
+        const Testimony *t, const NodeNames *names, const ReportedNode *node) {
+        const WorkerRecord *best = NULL;
+
+        for (const WorkerRecord *d = t->domains; d < t->domains + t->n; d++) {
+                if (!runs(d) || !has_mac(d, &node->mac))
+                        continue;
+                if (is_paired(t, names, d, node->name))
+                        return d;
+                if (!best || (may_fence(t, d) && !may_fence(t, best)))
+                        best = d;
+        }
+        return best;
+}
+
+/* A router that answers for a node may be a domain too, but it is no member of that node's cluster. */
+static const WorkerRecord *find_seen(const Testimony *t, const NodeNames *names, const ReportedNode *node) {
+        if (node->sign == NODE_SIGN_SELF && t->requester->uuid[0])
+                return find_running(t, t->requester->uuid);
+        const WorkerRecord *d = find_by_mac(t, names, node);
+        if (!d || node->sign != NODE_SIGN_NEIGHBOR)
+                return d;
+        const PolicyDomain domain = domain_of(d);
+        NodeNames common = *names;
+        return node_names_narrow(&common, &domain) ? d : NULL;
+}
+
+/* Of its definitions on several hosts, the one that runs, or else the one that was looked up. */
+static const WorkerRecord *find_paired(const Testimony *t, const NodeNames *names, const char *node) {
+        const WorkerRecord *found = NULL;
+
+        for (const WorkerRecord *d = t->domains; d < t->domains + t->n; d++) {
+                if (!is_paired(t, names, d, node))
+                        continue;
+                if (runs(d))
+                        return d;
+                if (!found || t->stops[d - t->domains].since_usec != 0)
+                        found = d;
+        }
+        return found;
+}
+
+/* The groups whose pairs are meant for the requester's cluster. */
+typedef struct Cluster {
+        NodeNames names;
+        bool is_certain; /* otherwise they may also be those of another cluster with the same key and node names */
+} Cluster;
+
+static bool narrow_to(NodeNames *names, const WorkerRecord *d) {
+        if (!d)
+                return false;
+        const PolicyDomain domain = domain_of(d);
+        return node_names_narrow(names, &domain);
+}
+
+static Cluster find_cluster(const Testimony *t) {
+        Cluster cluster = { node_names_for(t->policy, t->requester), t->by_names };
+        const WorkerRecord *own = find_running(t, requester_uuid(t->requester));
+
+        for (size_t i = 0; !own && i < t->report->n; i++)
+                if (t->report->nodes[i].sign == NODE_SIGN_SELF)
+                        own = find_by_mac(t, &cluster.names, &t->report->nodes[i]);
+        if (!t->by_names)
+                cluster.is_certain = narrow_to(&cluster.names, own);
+        return cluster;
+}
+
+/* With the same MAC address, the answer may have been the paired domain's own. */
+static bool is_other_domain(
+        const Testimony *t, const ReportedNode *node, const WorkerRecord *seen, const WorkerRecord *paired) {
+        if (was_stopped_at(&t->stops[paired - t->domains], t->usec) ||
+                (node->sign == NODE_SIGN_SELF && t->requester->uuid[0]))
+                return true;
+        return mac_is_zero(&paired->macs[0]) ? may_fence(t, seen) : !has_mac(paired, &node->mac);
+}
+
+static Sighting judge_paired(
+        const Testimony *t, Cluster cluster, const ReportedNode *node, const WorkerRecord *seen) {
+        NodeNames of_seen = node_names_for(t->policy, t->requester);
+
+        if (!t->by_names && narrow_to(&of_seen, seen))
+                cluster = (Cluster){ of_seen, true };
+        const WorkerRecord *paired = find_paired(t, &cluster.names, node->name);
+        if (!paired || (seen && is_paired(t, &cluster.names, seen, node->name)))
+                return (Sighting){};
+        const PolicyDomain domain = domain_of(paired);
+        if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired)) {
+                Sighting s = sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec);
+
+                s.was_stopped = !runs(paired);
+                COPY_STRING(s.other_name, seen->name);
+                COPY_STRING(s.other_uuid, seen->uuid);
+                return s;
+        }
+        if (has_mac(paired, &node->mac) || (node->sign != NODE_SIGN_NEIGHBOR && cluster.is_certain))
+                return sighting_of_life(&domain, node->name, &t->stops[paired - t->domains], t->usec);
+        return (Sighting){};
+}
+
+static int append(const Testimony *t, Sighting s, Sightings *all) {
+        s.by_names = t->by_names;
+        return s.kind == SIGHTING_NONE ? 0 : sightings_append(all, &s);
+}
+
+int testimony_judge(const Testimony *t, Sightings *ret) {
+        const Cluster cluster = find_cluster(t);
+        int r = 0;
+
+        for (size_t i = 0; i < t->report->n && r >= 0; i++) {
+                const ReportedNode *node = &t->report->nodes[i];
+                const WorkerRecord *seen = find_seen(t, &cluster.names, node);
+
+                r = append(t, judge_paired(t, cluster, node, seen), ret);
+                if (r < 0 || !seen || !may_fence(t, seen))
+                        continue;
+                const PolicyDomain domain = domain_of(seen);
+                r = append(t, sighting_new(SIGHTING_IS_NODE, &domain, node->name, t->usec), ret);
+        }
+        return r;
+}

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "protocol/node-report.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+enum { NAME_AT = 1 + 2 * ETH_ALEN };
+
+bool mac_equal(const struct ether_addr *a, const struct ether_addr *b) {
+        return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+bool mac_is_zero(const struct ether_addr *mac) {
+        return mac_equal(mac, &(struct ether_addr){});
+}
+
+bool node_report_takes_name(const char *name) {
+        for (const char *p = name; *p; p++)
+                if (*p <= ' ' || *p > '~' || *p == ',')
+                        return false;
+        return name[0] && strlen(name) <= EXTENSION_NODE_MAX;
+}
+
+void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SIZE]) {
+        size_t n = 0;
+
+        assert(report->n <= NODE_REPORT_NODES_MAX);
+        ret[0] = '\0';
+        for (const ReportedNode *node = report->nodes; node < report->nodes + report->n; node++) {
+                const uint8_t *mac = node->mac.ether_addr_octet;
+
+                assert(node_report_takes_name(node->name));
+                n += (size_t) snprintf(ret + n, NODE_REPORT_SIZE - n, "%c%02x%02x%02x%02x%02x%02x%s,",
+                        (char) node->sign, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], node->name);
+        }
+}
+
+static bool parse_entry(const char *entry, size_t size, ReportedNode *ret) {
+        ReportedNode node = { (NodeSign) entry[0] };
+
+        if (size <= NAME_AT || size >= NODE_REPORT_ENTRY_MAX ||
+                !extension_decode_hex(entry + 1, node.mac.ether_addr_octet, ETH_ALEN))
+                return false;
+        memcpy(node.name, entry + NAME_AT, size - NAME_AT);
+        if (!node_report_takes_name(node.name))
+                return false;
+        *ret = node;
+        return true;
+}
+
+static bool is_new(const NodeReport *report, const ReportedNode *node) {
+        for (size_t i = 0; i < report->n; i++)
+                if (strcasecmp(report->nodes[i].name, node->name) == 0)
+                        return false;
+        return node->sign == NODE_SIGN_NEIGHBOR || node->sign == NODE_SIGN_DIRECT ||
+               node->sign == NODE_SIGN_SELF;
+}
+
+NodeReport node_report_parse(const char *text) {
+        NodeReport report = {};
+        ReportedNode node;
+
+        for (const char *end; report.n < NODE_REPORT_NODES_MAX && (end = strchr(text, ',')) &&
+                              parse_entry(text, (size_t) (end - text), &node);
+                text = end + 1)
+                if (is_new(&report, &node))
+                        report.nodes[report.n++] = node;
+        return report;
+}
