@@ -35,6 +35,12 @@ static int open_corosync_fds(void) {
         return streq(text, "corosync\n") ? open_readonly(process, "fd", O_DIRECTORY) : -ESRCH;
 }
 
+bool cluster_is_running(void) {
+        _cleanup_close_ int fd = open_corosync_fds();
+
+        return fd >= 0;
+}
+
 static bool read_corosync_sockets(Inodes *sockets) {
         static const char prefix[] = "socket:[";
         _cleanup_close_ int fd = open_corosync_fds();
@@ -191,15 +197,36 @@ bool hosts_find(const char *text, const char *name, int family, Address *ret) {
         return false;
 }
 
+char *cluster_read_hosts(void) {
+        char *hosts = NULL;
+
+        (void) read_file_alloc(AT_FDCWD, "/etc/hosts", HOSTS_SIZE_MAX, &hosts);
+        return hosts;
+}
+
+bool cluster_find_address(
+        const char *name, const char *hosts, int family, uint64_t deadline_usec, Address *ret) {
+        Address found[RESOLVE_ADDRESSES_MAX];
+
+        if (address_parse(name, ret) || hosts_find(hosts, name, family, ret))
+                return true;
+        int n = name[0] ? address_resolve(name, RESOLVE_WITHOUT_NSS, deadline_usec, found, ELEMENTSOF(found))
+                        : 0;
+        for (int i = 0; i < n; i++)
+                if (found[i].any.sa_family == family) {
+                        *ret = found[i];
+                        return true;
+                }
+        return false;
+}
+
 /* 0 unless this node has that address on the link with this number. */
 static size_t find_peers(const Nodes *nodes, size_t number, const char *hosts, const Address *own,
         Address ret[static PEERS_MAX]) {
         size_t n = 0;
 
         for (const Node *node = nodes->list; node < nodes->list + nodes->n; node++) {
-                const char *name = node->addresses[number];
-
-                if (!address_parse(name, &ret[n]) && !hosts_find(hosts, name, own->any.sa_family, &ret[n]))
+                if (!cluster_find_address(node->addresses[number], hosts, own->any.sa_family, 0, &ret[n]))
                         return 0;
                 address_set_port(&ret[n], address_port(own));
                 n += !address_equal(&ret[n], own);
@@ -208,13 +235,12 @@ static size_t find_peers(const Nodes *nodes, size_t number, const char *hosts, c
 }
 
 size_t cluster_link_peers(const ClusterLink *link, Address ret[static PEERS_MAX]) {
-        _cleanup_free_ char *hosts = NULL;
+        _cleanup_free_ char *hosts = cluster_read_hosts();
         Nodes nodes = {};
         size_t n = 0;
 
         if (nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
                 return 0;
-        (void) read_file_alloc(AT_FDCWD, "/etc/hosts", HOSTS_SIZE_MAX, &hosts);
         for (size_t number = 0; number < NODE_LINKS_MAX && n == 0; number++)
                 n = find_peers(&nodes, number, hosts ?: "", &link->address, ret);
         return n;

@@ -2,7 +2,10 @@
 
 #include "retry.h"
 #include "basic/log.h"
+#include "cluster-nodes.h"
 #include "io.h"
+
+#include <stdio.h>
 
 /* Follow-up requests are optional, so their timeout is short. */
 #define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)
@@ -10,8 +13,9 @@
 /* Pacemaker waits for the agent's exit, and the fence has succeeded by then. */
 #define START_USEC_MAX (4 * USEC_PER_SEC)
 
-/* An announcement only lets the host warn, so it must not delay the fence much. */
+/* The host can do without an announcement or a report, so they must not delay the request much. */
 #define ANNOUNCE_USEC_MAX USEC_PER_SEC
+#define REPORT_USEC_MAX   (4 * USEC_PER_SEC)
 
 /* Exponential back-off between attempts. */
 #define PAUSE_USEC_MIN (100 * USEC_PER_MSEC)
@@ -69,21 +73,49 @@ static void wait_for_next(Backoff *backoff, const RequestSpec *spec, const Reply
         sleep_usec(backoff->pause);
 }
 
-/* Tells the host which node Pacemaker means. */
-static void announce_node(const Transport *t, const RequestSpec *spec) {
-        const Extension announcement = request_refer(spec, EXTENSION_ANNOUNCE);
+/* Sends a null request about the request. True if the host has replied. */
+static bool send_extension(
+        const Transport *t, const RequestSpec *spec, const Extension *extension, uint64_t deadline) {
         const RequestSpec null = { .options = spec->options,
                 .key = spec->key,
                 .action = ACTION_NULL,
-                .deadline = now_monotonic() + min_usec(usec_until(spec->deadline) / 8, ANNOUNCE_USEC_MAX),
-                .extension = &announcement };
+                .deadline = deadline,
+                .extension = extension };
         _cleanup_(reply_parser_done) ReplyParser parser = {};
 
-        if (!announcement.node[0] || t->announce == ANNOUNCE_NEVER ||
-                (t->announce == ANNOUNCE_WITH_FX2_KEY && !auth_key_is_fx2_only(spec->key)))
-                return;
+        if (t->announce == ANNOUNCE_WITH_FX2_KEY && !auth_key_is_fx2_only(spec->key))
+                return false;
         request_start_parser(&null, &parser);
         t->run_request(&null, &parser);
+        return parser.state == PARSER_COMPLETE;
+}
+
+/* Tells the host which node Pacemaker means. */
+static void announce_node(const Transport *t, const RequestSpec *spec) {
+        const Extension announcement = request_refer(spec, EXTENSION_ANNOUNCE);
+
+        if (announcement.node[0] && t->announce != ANNOUNCE_NEVER)
+                (void) send_extension(t, spec, &announcement,
+                        now_monotonic() + min_usec(usec_until(spec->deadline) / 8, ANNOUNCE_USEC_MAX));
+}
+
+/* The nodes are asked after the first part. So the host knows that their answers are later than that, however long the rest takes. */
+static void report_nodes(const Transport *t, const RequestSpec *monitor) {
+        uint64_t deadline = now_monotonic() + min_usec(usec_until(monitor->deadline) / 4, REPORT_USEC_MAX);
+        Extension part = request_refer(monitor, EXTENSION_REPORT);
+        char text[NODE_REPORT_SIZE];
+
+        if (!cluster_has_nodes() || !send_extension(t, monitor, &part, deadline))
+                return;
+        const NodeReport report = cluster_nodes_report();
+        node_report_format(&report, text);
+        log_debug("Reporting the nodes: %s", text);
+        for (const char *rest = text; *rest; rest += strlen(part.node)) {
+                part.part++;
+                (void) snprintf(part.node, sizeof(part.node), "%.*s", EXTENSION_PART_MAX, rest);
+                if (!send_extension(t, monitor, &part, deadline))
+                        return;
+        }
 }
 
 static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
@@ -100,6 +132,8 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
                 if (fresh && again.seqno)
                         announce_node(t, &again);
+                if (fresh && again.seqno && spec->action == ACTION_MONITOR)
+                        report_nodes(t, &again);
                 request_start_parser(spec, ret);
                 t->run_request(&again, ret);
                 if (ret->verdict == VERDICT_NO_REPLY)

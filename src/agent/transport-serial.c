@@ -204,9 +204,10 @@ static int send_null(SerialSession *s, const RequestSpec *spec, ExtensionKind ki
 
 /* Flushes stale replies. Replies carry no request ID, and a host that was stuck may still answer an earlier agent.
  * Hosts reply in order and "null" fails at once, so it serves as a barrier. It is sent twice because the first failure
- * may itself be stale, and one at a time because a new request may supersede a pending one. */
+ * may itself be stale, and one at a time because a new request may supersede a pending one. The parts of a report follow
+ * each other without a pause, since a stale reply costs only that report. */
 static int synchronise(SerialSession *s, const RequestSpec *spec, ExtensionKind announcement) {
-        int r = drain_input(s);
+        int r = spec->extension && spec->extension->part > 0 ? 0 : drain_input(s);
 
         for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
                 r = send_null(s, spec, announcement);
