@@ -130,7 +130,13 @@ static int send_locations(const ChangeRequest *request) {
 static int send_log_end(const char *name) {
         LogInstance guest;
         LogEnd end = domain_log_end(name, &guest);
-        ChangeReply reply = { .log = { .end = end, .mark = log_mark(&guest) } };
+        uint64_t now = clock_usec(CLOCK_REALTIME);
+
+        guest.is_read = guest.is_read || end == LOG_END_HERE; /* it has no log */
+        ChangeReply reply = { .log = { .end = end,
+                                      .mark = log_mark(&guest),
+                                      .stopped_usec =
+                                              log_stopped_since(&guest, now - now_boottime(), now) } };
 
         COPY_STRING(reply.log.uuid, guest.uuid);
         return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);

@@ -7,6 +7,7 @@
 #include "basic/names.h"
 #include "identity/replay.h"
 #include "request/dispatcher.h"
+#include "request/witnesses.h"
 
 #include <stdio.h>
 #include <sys/inotify.h>
@@ -161,6 +162,7 @@ int executor_configure(Executor *executor, Configuration *c) {
         warn_about_v1_keys(rules->settings, executor->guests.keyring);
         port_scan_loaded(&executor->guests.identities.ports);
         load_check_start(&executor->load_check);
+        witnesses_review_policy(&executor->dispatcher);
         return 0;
 }
 

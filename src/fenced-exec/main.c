@@ -254,8 +254,13 @@ static int run_executor(void) {
         r = executor_new(event, &paths, NULL, NULL, &executor);
         if (r < 0)
                 return log_error_errno(r, "Cannot start: %m");
-        if (netlink >= 0)
+        if (netlink >= 0) {
                 executor->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
+                executor->dispatcher.bridges =
+                        (BridgeWitness){ neighbour_find_age, &executor->guests.identities.kernel };
+        }
+        sightings_store_open(&executor->dispatcher.sightings_store, event, DIR_EXEC_STATE,
+                &executor->dispatcher.sightings);
         node_users_load(&executor->dispatcher.node_users, DIR_EXEC_RUN);
         Startup startup = { executor, detect_backend() };
         r = load_first(executor);

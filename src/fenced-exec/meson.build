@@ -94,6 +94,7 @@ libexec_shell = static_library('exec-shell',
         'request/inventory.c',
         'request/listing.c',
         'request/monitor.c',
+        'request/node-check.c',
         'request/node-disputes.c',
         'request/node-request.c',
         'request/node-users.c',
@@ -101,7 +102,9 @@ libexec_shell = static_library('exec-shell',
         'request/pipeline.c',
         'request/recovery.c',
         'request/reply.c',
+        'request/sightings-store.c',
         'request/waiting.c',
+        'request/witnesses.c',
         include_directories: exec_inc, dependencies: [channel_dep, domain_files_dep, exec_core_dep, ipc_server_dep, libsystemd])
 exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [channel_dep, domain_files_dep, exec_core_dep, ipc_server_dep, libsystemd])
 

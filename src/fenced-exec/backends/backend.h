@@ -7,7 +7,7 @@
  * IDENTIFY. A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
 #include "backends/resolve.h"
-#include "policy/nodes.h"
+#include "policy/sightings.h"
 #include "protocol/wire.h"
 
 #include <systemd/sd-event.h>
@@ -25,6 +25,7 @@ typedef struct TaskRequest {
         const char *domain; /* IDENTIFY: the UUID found last time; NULL for none */
         bool granted; /* ACT on a peer: may start at once */
         bool labels;
+        bool macs; /* LIST, RESOLVE: see WORKER_JOB_MACS */
         bool survey; /* LIST, RESOLVE: for the health model; see WORKER_JOB_CHECK_CHANGE. A peer also describes its groups */
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
@@ -32,6 +33,7 @@ typedef struct TaskRequest {
         Action fence; /* ABSENCE: ACTION_OFF or ACTION_REBOOT if the proof answers such a request */
         Trace trace; /* of the request that it serves */
         const NodeClaim *claim; /* RESOLVE: a peer that disputes it answers "ambiguous". May be NULL */
+        const PeerSightings *sightings; /* RESOLVE: for a peer to adopt. May be NULL */
 } TaskRequest;
 
 typedef struct TaskHandler {

@@ -232,7 +232,7 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
         }
         if (lookup->kind == LOOKUP_AMBIGUOUS && lookup->other_host && event->message[0])
                 ellipsize(q->dispute, sizeof(q->dispute),
-                        "the hosts differ in Nodes=. On %s, %s. Repeat the right fence-virtctl add with --all-hosts",
+                        "the hosts differ about the node. On %s, %s. Repeat the right fence-virtctl add with --all-hosts",
                         part->backend->address, event->message);
         if (q->kind == WORKER_JOB_RESOLVE)
                 lookup_take_report(lookup, &event->resolve);

@@ -20,7 +20,7 @@ typedef struct QueryResult {
         const Lookup *lookups; /* one for each queried backend */
         Backend *const *backends; /* in the same order */
         bool certain; /* every backend answered */
-        const WorkerRecord *records; /* LIST, IDENTIFY_PORT */
+        const WorkerRecord *records; /* LIST, IDENTIFY_PORT, RESOLVE */
         size_t n_records;
         size_t n_answered, n_asked;
         /* why a backend did not answer, found nothing, or cannot tell whether the domain runs; may be "" */

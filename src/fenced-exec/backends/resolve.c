@@ -129,6 +129,7 @@ bool resolve_is_certain(const Lookup *lookups, size_t n) {
 
 void lookup_take_report(Lookup *lookup, const ResolveReport *report) {
         lookup->started_msec = report->started_msec;
+        lookup->stopped_sec = report->stopped_sec;
         if (lookup->kind != LOOKUP_FOUND)
                 return;
         lookup->migration = report->may_have_twin;

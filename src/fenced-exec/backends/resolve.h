@@ -38,6 +38,7 @@ typedef struct Lookup { /* NOLINT(clang-analyzer-optin.performance.Padding): ord
         PowerState power;
         bool migration; /* possibly an incoming migration that still runs on the source; if not running, it ran elsewhere before */
         uint32_t started_msec; /* see ResolveReport; also if it was not found */
+        uint32_t stopped_sec; /* see ResolveReport */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];

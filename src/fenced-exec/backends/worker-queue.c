@@ -501,7 +501,7 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                 .id = ++q->next_id,
                 .deadline_usec = request->deadline_usec,
                 .subject = request->subject,
-                .flags = (request->labels ? WORKER_JOB_LABELS : 0) |
+                .flags = (request->labels ? WORKER_JOB_LABELS : 0) | (request->macs ? WORKER_JOB_MACS : 0) |
                          (request->survey ? WORKER_JOB_CHECK_CHANGE : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
                          (q->has_peers ? WORKER_JOB_HAS_PEERS : 0) |

@@ -6,12 +6,14 @@
 
 static void announcement_free(Announcement *a) {
         LIST_REMOVE(a, entry);
+        free(a->report);
         free(a);
 }
 
 void announcements_done(Announcements *all) {
         for (Announcement *a = LIST_FIRST(&all->list), *next; a; a = next) {
                 next = LIST_NEXT(a, entry);
+                free(a->report);
                 free(a);
         }
         *all = (Announcements){};
@@ -54,17 +56,32 @@ static bool make_room(Announcements *all, const char *owner) {
         return true;
 }
 
+static void add_part(Announcement *a, const Extension *part) {
+        size_t n = a->report ? strlen(a->report) : 0, size = strlen(part->node) + 1;
+
+        if (a->announced.kind != EXTENSION_REPORT || part->part != a->announced.part + 1 ||
+                n + size > NODE_REPORT_SIZE)
+                return;
+        char *report = realloc(a->report, n + size);
+        if (!report)
+                return;
+        memcpy(report + n, part->node, size);
+        a->report = report;
+        a->announced.part++;
+}
+
 void announcement_add(Announcements *all, const char *owner, const Extension *announced, uint64_t now_usec) {
         Announcement *a = announcement_find(all, owner, announced->seqno, now_usec);
 
         if (!a) {
-                a = make_room(all, owner) ? malloc(sizeof(*a)) : NULL;
+                a = announced->part == 0 && make_room(all, owner) ? malloc(sizeof(*a)) : NULL;
                 if (!a)
                         return;
-                *a = (Announcement){ .announced = *announced };
+                *a = (Announcement){ .announced = *announced, .opened_usec = now_usec };
                 COPY_STRING(a->owner, owner);
                 LIST_INSERT_HEAD(&all->list, a, entry);
         }
+        add_part(a, announced);
         if (a->state == ANNOUNCEMENT_ANSWERED)
                 a->state = ANNOUNCEMENT_NEW;
         a->expiry_usec = now_usec + ANNOUNCEMENT_USEC;

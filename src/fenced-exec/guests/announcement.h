@@ -6,7 +6,7 @@
  *
  * A request without an announcement holds its channel, and a guest whose poll finds nothing sends the request again. */
 
-#include "protocol/extension.h"
+#include "protocol/node-report.h"
 
 #include <sys/queue.h>
 
@@ -29,6 +29,8 @@ typedef struct Announcement {
         AnnouncementState state;
         uint64_t expiry_usec;
         struct Session *session;
+        char *report; /* the parts of EXTENSION_REPORT so far, or NULL. `announced.part` is the last of them */
+        uint64_t opened_usec; /* when the entry was made */
         uint8_t code;
         char fenced_uuid[WIRE_UUID_SIZE + 1]; /* for reply_delivery_record(), or "" */
         LIST_ENTRY(Announcement) entry;
@@ -41,7 +43,8 @@ typedef struct Announcements {
 
 void announcements_done(Announcements *all);
 
-/* At a limit, the oldest result makes room; without one, this does nothing. An entry that exists loses its result, since the request will be sent again. */
+/* At a limit, the oldest result makes room; without one, this does nothing. An entry that exists loses its result, since the request will be sent again.
+ * A part of a report counts only if it is the next one. */
 void announcement_add(Announcements *all, const char *owner, const Extension *announced, uint64_t now_usec);
 
 /* NULL if there is none. Unless it is running, the entry is valid until the next call of either function. */

@@ -26,7 +26,8 @@ bool session_is_copy_of(const Session *session, const Session *other) {
 
 bool session_is_announcement(const Session *session) {
         return session->extension.kind == EXTENSION_ANNOUNCE ||
-               session->extension.kind == EXTENSION_ANNOUNCE_POLLS;
+               session->extension.kind == EXTENSION_ANNOUNCE_POLLS ||
+               session->extension.kind == EXTENSION_REPORT;
 }
 
 bool session_is_poll_or_cancel(const Session *session) {

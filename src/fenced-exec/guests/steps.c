@@ -95,10 +95,14 @@ static const char *submit_request(Session *session) {
         COPY_STRING(node.name, node.is_target ? session->extension.node : a ? a->announced.node : "");
         if (a && a->announced.kind == EXTENSION_ANNOUNCE_POLLS && session->format == FORMAT_FRAME)
                 polls_allow(session, a);
-        return request_new_for_node(session->guests->dispatcher, &session->request, &node, session->policy,
-                       on_answer, session, &session->context) < 0
-                       ? "out of memory"
-                       : NULL;
+        if (request_new_for_node(session->guests->dispatcher, &session->request, &node, session->policy,
+                    on_answer, session, &session->context) < 0)
+                return "out of memory";
+        a = wire->action == ACTION_MONITOR ? polls_find_announcement(session, wire->seqno) : NULL;
+        if (a && a->report)
+                request_take_report(session->context, a->report,
+                        clock_usec(CLOCK_REALTIME) - (now_monotonic() - a->opened_usec));
+        return NULL;
 }
 
 /* An agent that retries uses the same sequence number. Without a key, the requester's domain tells two agents apart. */

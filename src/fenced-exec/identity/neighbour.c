@@ -76,14 +76,18 @@ static NeighbourOutcome find_mac(
         return ret->usable ? NEIGHBOUR_FOUND : NEIGHBOUR_NO_ENTRY;
 }
 
+static int find_entry(NeighbourQuery *query, uint32_t bridge, const LinkReply *link,
+        const uint8_t mac[static MAC_SIZE], FdbReply *ret) {
+        netlink_request_fdb(&query->request, bridge, mac, link->vlan);
+        int r = ask_kernel(query);
+        return r < 0 ? r : netlink_parse_fdb(query->answer, query->size, ret);
+}
+
 static NeighbourOutcome find_port(NeighbourQuery *query, uint32_t bridge, const LinkReply *link,
         const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
         FdbReply fdb;
+        int r = find_entry(query, bridge, link, mac, &fdb);
 
-        netlink_request_fdb(&query->request, bridge, mac, link->vlan);
-        int r = ask_kernel(query);
-        if (r >= 0)
-                r = netlink_parse_fdb(query->answer, query->size, &fdb);
         if (r == -ENOENT)
                 return NEIGHBOUR_NO_PORT;
         if (r < 0)
@@ -147,6 +151,22 @@ bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neig
         NeighbourQuery query = { .kernel = kernel, .answer = buffer };
 
         return buffer && find_link(&query, neighbour->port, &(LinkReply){}) == -ENODEV;
+}
+
+bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64_t *ret_usec, void *kernel) {
+        _cleanup_free_ void *buffer = malloc(RTNETLINK_BUFFER_SIZE);
+        NeighbourQuery query = { .kernel = kernel, .answer = buffer };
+        LinkReply link = {};
+        FdbReply fdb = {};
+
+        netlink_request_named_link(&query.request, bridge);
+        if (!buffer || ask_kernel(&query) < 0 || netlink_parse_link(buffer, query.size, &link) < 0 ||
+                !link.bridge)
+                return false;
+        if (find_entry(&query, link.index, &link, mac->ether_addr_octet, &fdb) < 0 || !fdb.has_age)
+                return false;
+        *ret_usec = fdb.age_usec;
+        return true;
 }
 
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,

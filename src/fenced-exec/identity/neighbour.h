@@ -9,6 +9,8 @@
 
 #include "basic/rtnetlink.h"
 
+#include <net/ethernet.h>
+
 typedef enum NeighbourOutcome {
         NEIGHBOUR_UNKNOWN = 0, /* the kernel query failed */
         NEIGHBOUR_FOUND,
@@ -53,6 +55,10 @@ bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neig
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
         bool (*is_known)(const char *name, void *userdata), void *userdata);
 
+/* How long ago the bridge with this name has last got a frame from the MAC address. False if it has no such entry. A BridgeWitness, whose
+ * userdata is a NeighbourKernel. */
+bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64_t *ret_usec, void *kernel);
+
 /* The reason for a refusal, as a static string for the audit record. */
 const char *neighbour_outcome_reason(NeighbourOutcome outcome);
 
@@ -65,6 +71,7 @@ void netlink_request_neighbour(
         RtnetlinkRequest *request, int family, const uint8_t *address, uint32_t interface);
 
 void netlink_request_link(RtnetlinkRequest *request, uint32_t interface);
+void netlink_request_named_link(RtnetlinkRequest *request, const char *name);
 
 /* Requests the bridge port of a MAC address. vlan: 0 for a bridge without VLAN filtering. */
 void netlink_request_fdb(
@@ -79,6 +86,7 @@ typedef struct NeighbourReply {
 } NeighbourReply;
 
 typedef struct LinkReply {
+        uint32_t index;
         char name[IFNAMSIZ];
         bool bridge; /* a Linux bridge */
         bool is_tap;
@@ -88,6 +96,8 @@ typedef struct LinkReply {
 typedef struct FdbReply {
         uint32_t port;
         bool learned; /* learned recently, or static; false for a MAC address of this host */
+        bool has_age; /* it was learned from a frame */
+        uint64_t age_usec; /* of the last one */
 } FdbReply;
 
 /* Each parses the reply to one request. Returns 0, the kernel's error, or -EBADMSG for an unexpected message. Sets *ret

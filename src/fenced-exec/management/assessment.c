@@ -2,6 +2,8 @@
 
 #include "management/assessment.h"
 #include "qemu/stop-rule.h"
+#include "request/authorization.h"
+#include "request/witnesses.h"
 
 #include <stdio.h>
 
@@ -259,6 +261,24 @@ static MemberState state_of(const TargetLookup *lookup, const DryRun *run) {
         return prediction_is_success(run->prediction) ? MEMBER_OFF : MEMBER_UNKNOWN;
 }
 
+static bool runs_elsewhere(const TargetLookup *lookup, const DryRun *run, Assessment *a) {
+        const Dispatcher *dispatcher = lookup->survey->dispatcher;
+        char text[SIGHTING_TEXT_SIZE];
+
+        if (dispatcher->sightings.n == 0 || run->verdict != VERDICT_ALLOW ||
+                run->domain.kind != LOOKUP_FOUND)
+                return false;
+        const SightingTarget target = { policy_domain_of(&run->domain), "",
+                .stop = witnesses_find_stop(dispatcher,
+                        &(WitnessedLookup){ &run->domain, lookup->lookups, lookup->survey->n }) };
+        const Sighting *s = sightings_object(&dispatcher->sightings, &target, clock_usec(CLOCK_REALTIME));
+        if (!s)
+                return false;
+        sighting_describe(s, text);
+        (void) because(a, ANSWER_NO, MEMBER_CAUSE_RUNS_ELSEWHERE, "", text);
+        return true;
+}
+
 Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         Assessment a = {};
         TargetLookup lookup; /* large, and only s->n entries are used */
@@ -274,8 +294,9 @@ Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
                 a.backend = find_backend(&lookup, &run);
         }
         a.state = state_of(&lookup, &run);
-        a.now = a.if_crashed = judge(&lookup, hosts, &run, &a);
-        if (a.cause == MEMBER_CAUSE_UNGATED)
+        a.now = a.if_crashed =
+                runs_elsewhere(&lookup, &run, &a) ? ANSWER_NO : judge(&lookup, hosts, &run, &a);
+        if (a.cause == MEMBER_CAUSE_UNGATED || a.cause == MEMBER_CAUSE_RUNS_ELSEWHERE)
                 a.state = MEMBER_UNKNOWN;
         if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)
                 a.if_crashed = judge_crash(&lookup, hosts, run.index, &a);

@@ -6,7 +6,6 @@
 #include "management/load-check.h"
 #include "qemu/hook-state.h"
 #include "request/listing.h"
-#include "request/node-request.h"
 #include "request/waiting.h"
 
 #include <inttypes.h>
@@ -327,15 +326,41 @@ static void put_node_fault(const char *node, const Reason *reason, void *userdat
         put_finding(faults->reply, "node-ambiguous", node, reason->text, faults->user->source);
 }
 
+static bool is_wrong(const HealthReply *h, const Sighting *s) {
+        return sighting_contradicts(s, h->survey->policy, clock_usec(CLOCK_REALTIME));
+}
+
+/* True if the finding about the domain that is not the node has this one too. */
+static bool is_covered(const HealthReply *h, const Sighting *is) {
+        const Sightings *all = &h->executor->dispatcher->sightings;
+
+        for (const Sighting *s = all->list; s < all->list + all->n; s++)
+                if (uuid_equal(s->other_uuid, is->uuid) && strcasecmp(s->node, is->node) == 0 &&
+                        is_wrong(h, s))
+                        return true;
+        return false;
+}
+
+static void put_wrong_nodes(HealthReply *h) {
+        const Sightings *all = &h->executor->dispatcher->sightings;
+
+        for (size_t i = 0; i < all->n; i++) {
+                const Sighting *s = &all->list[i];
+
+                if (!is_wrong(h, s))
+                        continue;
+                if (s->kind == SIGHTING_NOT_NODE)
+                        put_finding(h, "wrong-node", s->node, s->other_name, s->name);
+                else if (!is_covered(h, s))
+                        put_finding(h, "wrong-node", s->node, s->name, "");
+        }
+}
+
 static void put_nodes(HealthReply *h) {
         const Dispatcher *dispatcher = h->executor->dispatcher;
         DomainList all = {};
-        Reason reason;
 
-        for (const WrongNode *w = dispatcher->wrong_nodes; w < dispatcher->wrong_nodes + WRONG_NODES_MAX;
-                w++)
-                if (wrong_node_persists(w, h->survey->policy, &reason))
-                        put_finding(h, "wrong-node", w->node, reason.text, "");
+        put_wrong_nodes(h);
         if (dispatcher->node_users.n > 0)
                 visit_domains(h, collect_domain, &all);
         NodeFaults faults = { h };

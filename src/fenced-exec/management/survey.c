@@ -3,6 +3,7 @@
 #include "management/survey.h"
 #include "qemu/hook-state.h"
 #include "request/listing.h"
+#include "request/witnesses.h"
 
 SurveyState survey_state(const SurveyPart *part) {
         return part->state == SURVEY_DOWN && !part->backend->off ? SURVEY_TIMED_OUT : part->state;
@@ -80,6 +81,18 @@ static void take_probe(SurveyPart *part, const WorkerEvent *result) {
                 *part->probed->probe = *result;
 }
 
+static void ask_witnesses(const SurveyPart *part, const WorkerEvent *probe, const WorkerRecord *interfaces) {
+        const WorkerRecord *r = part->probed->record;
+        Lookup domain = lookup_of_domain(r->name, r->uuid, r->labels);
+
+        if (part->survey->has_peers || probe->result != WORKER_FOUND)
+                return;
+        domain.power = (PowerState) probe->power;
+        lookup_take_report(&domain, &probe->resolve);
+        (void) witnesses_take_lookup(part->survey->dispatcher,
+                &(WitnessedLookup){ &domain, &domain, 1, interfaces, probe->n_records });
+}
+
 static void take_shared(SurveyPart *part, const WorkerEvent *result, const WorkerRecord *records) {
         part->knows_shared = true;
         part->lacks_corosync = result->backend.lacks_corosync;
@@ -94,9 +107,10 @@ static void take_shared(SurveyPart *part, const WorkerEvent *result, const Worke
 static void take_result(SurveyPart *part, const WorkerEvent *result, const WorkerRecord *records) {
         bool ok = result->result == WORKER_OK;
 
-        if (part->phase == PHASE_PROBE)
+        if (part->phase == PHASE_PROBE) {
                 take_probe(part, result);
-        else if (part->phase == PHASE_RECHECK)
+                ask_witnesses(part, result, records);
+        } else if (part->phase == PHASE_RECHECK)
                 part->probed->still_runs_twice = result->resolve.is_executing;
         else if (part->phase == PHASE_SHARED && ok)
                 take_shared(part, result, records);
@@ -297,12 +311,31 @@ static void part_time_out(SurveyPart *part) {
         part_cancel(part);
 }
 
+static void review_sightings(const Survey *s) {
+        _cleanup_free_ WorkerRecord *all = NULL;
+        size_t n = 0, n_answered = 0;
+
+        for (const SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
+                WorkerRecord *larger = reallocarray(all, n + part->n_domains + 1, sizeof(*all));
+
+                if (!larger)
+                        return;
+                all = larger;
+                for (size_t i = 0; i < part->n_domains; i++)
+                        all[n++] = part->records[i];
+                n_answered += part->state == SURVEY_LISTED;
+        }
+        witnesses_review_list(s->dispatcher, all, n, n_answered == s->n);
+}
+
 static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Survey *s = userdata;
 
         for (size_t i = 0; i < s->n; i++)
                 if (s->parts[i].task)
                         part_time_out(&s->parts[i]);
+        if (s->dispatcher->sightings.n > 0)
+                review_sightings(s);
         s->done(s->userdata);
         return 0;
 }

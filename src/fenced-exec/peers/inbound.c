@@ -9,6 +9,7 @@
 #include "request/authorization.h"
 #include "request/listing.h"
 #include "request/node-disputes.h"
+#include "request/witnesses.h"
 
 #include <stdio.h>
 
@@ -82,6 +83,21 @@ static bool concerns_only_asking_host(const InboundRequest *inbound) {
                runs_on_asking_host(inbound, inbound->target) && runs_on_asking_host(inbound, ours.text);
 }
 
+/* The asking host may have been down when the sighting was made. */
+static bool has_seen_otherwise(
+        const InboundRequest *inbound, const PolicyDomain *domain, Reason *ret_reason) {
+        const Sighting *s = sightings_object(&inbound->owner->dispatcher->sightings,
+                &(SightingTarget){ *domain, inbound->claim.node, .by_names = true },
+                clock_usec(CLOCK_REALTIME));
+        char text[SIGHTING_TEXT_SIZE];
+
+        if (!s)
+                return false;
+        sighting_describe(s, text);
+        ellipsize(ret_reason->text, sizeof(ret_reason->text), "%s", text);
+        return true;
+}
+
 /* A domain that this host has never heard of is judged by the text alone. */
 static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, Reason *ret_reason) {
         const Dispatcher *dispatcher = inbound->owner->dispatcher;
@@ -95,7 +111,8 @@ static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, R
         bool is_disputed = node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
         node_dispute_set(
                 dispatcher->rules.policy, inbound->peer->backend.node, &inbound->claim, is_disputed);
-        return is_disputed && !concerns_only_asking_host(inbound);
+        return (is_disputed && !concerns_only_asking_host(inbound)) ||
+               has_seen_otherwise(inbound, &domain, ret_reason);
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
@@ -204,8 +221,20 @@ static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
         return absence_new(local, &proof, &inbound->absence);
 }
 
+/* They were made a moment ago, and the peer's clock may differ. */
+static void adopt_sightings(Dispatcher *dispatcher, PeerMessage *m) {
+        PeerSightings told = {};
+
+        if (message_get_sightings(m, &told) > 0) {
+                for (size_t i = 0; i < told.found.n; i++)
+                        told.found.list[i].usec = clock_usec(CLOCK_REALTIME);
+                witnesses_add(dispatcher, &told.requester, told.found.list, told.found.n);
+        }
+        sightings_done(&told.found);
+}
+
 static int start_query(InboundRequest *inbound, PeerMessage *m) {
-        const Dispatcher *dispatcher = inbound->owner->dispatcher;
+        Dispatcher *dispatcher = inbound->owner->dispatcher;
         uint64_t now = event_now(dispatcher->event);
         PeerQuery query;
 
@@ -218,6 +247,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
                 .labels = query.labels ||
                           (query.kind == WORKER_JOB_LIST && policy_uses_labels(dispatcher->rules.policy)),
                 .survey = inbound->survey,
+                .macs = message_get_extension(m, PEER_TAG_MACS, &(uint8_t){ 0 }, 0) > 0,
                 .lock_start = query.lock_start,
                 .fence = message_get_fence(m),
                 .deadline_usec =
@@ -226,6 +256,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
         switch (query.kind) {
         case WORKER_JOB_RESOLVE:
                 COPY_STRING(inbound->target, query.target);
+                adopt_sightings(dispatcher, m);
                 if (message_get_claim(m, &inbound->claim) < 0)
                         return -EBADMSG;
                 return query_new(&dispatcher->local, &request, false, on_resolved, inbound, &inbound->query);

@@ -28,9 +28,10 @@ typedef struct PeerTask {
         bool is_ready; /* waits for the grant */
         bool told_unresponsive;
         bool awaits_disk; /* see OFF_PENDING */
-        bool needs_reply, survey; /* see TaskRequest */
+        bool needs_reply, survey, macs; /* see TaskRequest */
         Action fence; /* likewise */
         NodeClaim claim; /* likewise */
+        PeerSightings sightings; /* likewise */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
@@ -156,6 +157,7 @@ static void task_free(PeerTask *t) {
         LIST_REMOVE(t, entry);
         sd_event_source_disable_unref(t->timer);
         free(t->list.records);
+        sightings_done(&t->sightings.found);
         free(t);
         backend_unref(b);
 }
@@ -263,7 +265,10 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
                 message_put_fence(&m, t->fence);
+                if (t->macs)
+                        message_put_extension(&m, PEER_TAG_MACS, "", 0);
                 message_put_claim(&m, &t->claim);
+                message_put_sightings(&m, &t->sightings);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
@@ -310,6 +315,13 @@ static void schedule_down_answers(const PeerBackend *peer) {
         (void) sd_event_source_set_enabled(peer->answer_down, SD_EVENT_ONESHOT);
 }
 
+/* Without memory, the peer learns less. It still gets the dispute of this host. */
+static void copy_sightings(const PeerSightings *sightings, PeerSightings *ret) {
+        ret->requester = sightings->requester;
+        for (size_t i = 0; i < sightings->found.n; i++)
+                (void) sightings_append(&ret->found, &sightings->found.list[i]);
+}
+
 /* A query waits for a peer that may return. A fence request does not, because its lookup would be outdated. */
 static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
         PeerBackend *peer = (PeerBackend *) b;
@@ -322,6 +334,7 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .survey = request->survey,
+                .macs = request->macs && request->kind == WORKER_JOB_LIST,
                 .fence = request->fence,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind,
@@ -340,6 +353,8 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 USEC_PER_MSEC, on_task_timer, t);
         if (r < 0)
                 return r;
+        if (request->sightings)
+                copy_sightings(request->sightings, &t->sightings);
         LIST_INSERT_HEAD(&peer->tasks, t, entry);
         if (peer->connected && !t->is_request)
                 send_query(peer, t);
@@ -412,6 +427,8 @@ static void take_result(PeerTask *t, PeerMessage *m) {
                 task_give_up(t, "sent a malformed reply");
                 return;
         }
+        if (t->macs)
+                message_get_macs(m, &t->list);
         if (t->survey) {
                 message_get_digests(m, PEER_TAG_GROUPS, &peer_of(t)->groups);
                 message_get_digests(m, PEER_TAG_KEYS, &peer_of(t)->keys);

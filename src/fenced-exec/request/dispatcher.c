@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/dispatcher.h"
+#include "request/node-check.h"
 #include "request/reply.h"
 
 /* A backend may not answer queries about a domain while killing it. So an off request can still be waiting for its
@@ -98,6 +99,9 @@ int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
 }
 
 void dispatcher_done(Dispatcher *dispatcher) {
+        node_check_free(dispatcher->watch.check);
+        sightings_store_done(&dispatcher->sightings_store);
+        sightings_done(&dispatcher->sightings);
         inventory_done(&dispatcher->inventory);
         node_users_done(&dispatcher->node_users);
         operations_free(dispatcher->operations);

@@ -3,6 +3,7 @@
 #include "request/monitor.h"
 #include "basic/ellipsize.h"
 #include "request/listing.h"
+#include "request/node-check.h"
 #include "request/node-request.h"
 
 #include <stdio.h>
@@ -230,19 +231,58 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         request_fail(request, reason, FENCE_CAUSE_NOT_FOUND);
 }
 
-/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated, is disputed or has no domain,
- * or if all backends have answered and none has a domain that the requester may fence. */
-void request_reply_monitor(const QueryResult *result, void *userdata) {
-        RequestContext *request = userdata;
+static void check_members(RequestContext *request) {
         const TaskRequest list = { .kind = WORKER_JOB_LIST,
                 .trace = fence_request_trace(&request->fence),
                 .labels = policy_uses_labels(request->dispatcher->rules.policy),
                 .deadline_usec = step_deadline(request) };
 
+        if ((!request->node.is_target && monitor_knows_target(request)) ||
+                query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
+                monitor_succeed(request);
+}
+
+static void on_witnesses_heard(const char *objection, void *userdata) {
+        RequestContext *request = userdata;
+
+        request->node_check = NULL;
+        if (objection)
+                request_fail(request, objection, FENCE_CAUSE_DISPUTED);
+        else
+                check_members(request);
+}
+
+/* False if they have nothing to say. */
+static bool hear_witnesses(RequestContext *request) {
+        static const NodeReport none = {};
+        Dispatcher *dispatcher = request->dispatcher;
+        const NodeCheckRequest check = { &request->fence.requester, request->node.is_target,
+                request->report ?: &none, request->report_usec, step_deadline(request),
+                fence_request_trace(&request->fence), on_witnesses_heard, request };
+
+        node_check_watch_bridges(dispatcher);
+        if (check.report->n == 0 && !sightings_concern(&dispatcher->sightings, dispatcher->rules.policy,
+                                            check.requester, clock_usec(CLOCK_REALTIME)))
+                return false;
+        return node_check_new(dispatcher, &check, &request->node_check) >= 0;
+}
+
+void request_take_report(RequestContext *request, const char *text, uint64_t usec) {
+        assert(request->fence.action == ACTION_MONITOR && !request->report);
+        request->report = malloc(sizeof(*request->report));
+        request->report_usec = usec;
+        if (request->report)
+                *request->report = node_report_parse(text);
+}
+
+/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a witness objects, if a node cannot be
+ * translated, is disputed or has no domain, or if all backends have answered and none has a domain that the requester may fence. */
+void request_reply_monitor(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
+
         request->query = NULL;
         if (result->n_answered < result->n_asked)
                 request_fail(request, result->last_error, FENCE_CAUSE_UNREACHABLE);
-        else if ((!request->node.is_target && monitor_knows_target(request)) ||
-                 query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
-                monitor_succeed(request);
+        else if (!hear_witnesses(request))
+                check_members(request);
 }

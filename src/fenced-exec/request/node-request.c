@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "request/listing.h"
 #include "request/node-disputes.h"
+#include "request/witnesses.h"
 #include "state/directories.h"
 
 static NodeNames current_names(const RequestContext *request) {
@@ -96,41 +97,25 @@ bool request_node_is_found(
         return !found->cached || is_node(&names, node, &found->cached->domain, ret_reason);
 }
 
-bool wrong_node_persists(const WrongNode *wrong, const Policy *policy, Reason *ret_reason) {
-        if (!wrong->node[0])
-                return false;
-        const NodeNames names = node_names_for(policy, &wrong->requester);
-        const PolicyDomain domain = policy_domain_of(&wrong->domain);
-        return node_contradicts(&names, wrong->node, &domain, ret_reason);
-}
-
-static void forget_wrong_node(Dispatcher *dispatcher, const char *node) {
-        for (size_t i = 0; i < WRONG_NODES_MAX; i++)
-                if (strcasecmp(dispatcher->wrong_nodes[i].node, node) == 0)
-                        dispatcher->wrong_nodes[i].node[0] = '\0';
-}
-
-/* If no entry is free, the last one is replaced. */
-static void remember_wrong_node(Dispatcher *dispatcher, const WrongNode *wrong) {
-        size_t i = 0;
-
-        while (i < WRONG_NODES_MAX - 1 && dispatcher->wrong_nodes[i].node[0])
-                i++;
-        dispatcher->wrong_nodes[i] = *wrong;
-}
-
-void request_compare_node(RequestContext *request, const Lookup *domain) {
+FenceCause request_find_objection(RequestContext *request, const QueryResult *result, const Lookup *domain) {
+        Dispatcher *dispatcher = request->dispatcher;
+        const SightingTarget target = { policy_domain_of(domain), request->node.name,
+                request->node.is_target,
+                witnesses_take_lookup(
+                        dispatcher, &(WitnessedLookup){ domain, result->lookups, result->n_asked,
+                                            result->records, result->n_records }) };
+        const Sighting *s = sightings_object(&dispatcher->sightings, &target, clock_usec(CLOCK_REALTIME));
         Reason reason;
 
-        if (!request->node.name[0] || !domain || TAKE(request->has_compared_node, true))
-                return;
-        WrongNode asked = { .requester = request->fence.requester, .domain = *domain };
-        COPY_STRING(asked.node, request->node.name);
-        if (action_kills((Action) request->fence.action))
-                forget_wrong_node(request->dispatcher, asked.node);
-        if (request->node.is_target ||
-                !wrong_node_persists(&asked, request->dispatcher->rules.policy, &reason))
-                return;
-        remember_wrong_node(request->dispatcher, &asked);
-        request_record(request, AUDIT_WRONG_NODE, NULL, reason.text, "wrong-node", NULL);
+        if (s)
+                return witnesses_explain(dispatcher, s, request->dispute);
+        if (request->node.is_target || !request->node.name[0])
+                return FENCE_CAUSE_NONE;
+        const NodeNames names = current_names(request);
+        if (!node_is_other_member(&names, request->node.name, &target.domain, &reason))
+                return FENCE_CAUSE_NONE;
+        ellipsize(request->dispute, sizeof(request->dispute),
+                "according to Nodes=, %s. Correct pcmk_host_map or plug= of the fence device, or the pair with fence-virtctl add",
+                reason.text);
+        return FENCE_CAUSE_WRONG_NODE;
 }

@@ -19,11 +19,9 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
 bool request_node_is_found(
         const RequestContext *request, const Policy *policy, const LookupResult *found, Reason *ret_reason);
 
-/* Warns once if the request names a domain, and the node that the guest means contradicts Nodes=. */
-void request_compare_node(RequestContext *request, const Lookup *domain);
-
-/* True, with a reason, if this entry of Dispatcher.wrong_nodes is in use, and contradicts the policy. */
-bool wrong_node_persists(const WrongNode *wrong, const Policy *policy, Reason *ret_reason);
+/* For an authorized request: whether Nodes= or a witness says that the domain is not what the requester means. Sets `dispute` then.
+ * domain: found, or last known. FENCE_CAUSE_NONE if nothing objects. */
+FenceCause request_find_objection(RequestContext *request, const QueryResult *result, const Lookup *domain);
 
 /* For a lookup with the request's claim: records what the peers have said. If one disputes it, or did so and has not
  * answered now, this sets `dispute` and returns true. */

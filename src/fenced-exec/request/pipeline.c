@@ -458,11 +458,12 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_deny_delayed(request, &reason, is_known);
                 return;
         }
-        if (request_node_is_disputed(request, result)) {
-                request_fail(request, request->dispute, FENCE_CAUSE_DISPUTED);
+        const Lookup *domain = result->domain ?: found.cached ? &found.cached->domain : NULL;
+        FenceCause objection = domain ? request_find_objection(request, result, domain) : FENCE_CAUSE_NONE;
+        if (objection != FENCE_CAUSE_NONE || request_node_is_disputed(request, result)) {
+                request_fail(request, request->dispute, objection ?: FENCE_CAUSE_DISPUTED);
                 return;
         }
-        request_compare_node(request, result->domain ?: found.cached ? &found.cached->domain : NULL);
         if (result->domain) {
                 trace_request(&request->fence, "Authorized for %s (%s): %s.", result->domain->name,
                         result->domain->uuid, reason.text);

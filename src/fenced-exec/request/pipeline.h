@@ -8,6 +8,7 @@
 #include "policy/settings.h"
 #include "request/node-users.h"
 #include "request/operation-queue.h"
+#include "request/sightings-store.h"
 #include "state/directories.h"
 
 #include <sys/queue.h>
@@ -43,14 +44,15 @@ void reply_cache_add(
 const ReplyCacheEntry *reply_cache_find(
         const ReplyCache *cache, const FenceRequest *request, uint64_t now_usec);
 
-/* A request that contradicted Nodes=. It is kept until the next fence of its node. */
-typedef struct WrongNode {
-        char node[WIRE_TARGET_MAX + 1]; /* "": the entry is free */
-        Requester requester;
-        Lookup domain;
-} WrongNode;
+/* Asks this host's bridges. */
+typedef struct BridgeWitness {
+        /* False unless the bridge has learned the address from a frame. May be NULL */
+        bool (*find_age)(
+                const char *bridge, const struct ether_addr *mac, uint64_t *ret_usec, void *userdata);
+        void *userdata;
+} BridgeWitness;
 
-enum { WRONG_NODES_MAX = 16 };
+typedef struct NodeCheck NodeCheck;
 
 /* The state shared by all requests; see dispatcher.h. */
 typedef struct Dispatcher {
@@ -64,7 +66,14 @@ typedef struct Dispatcher {
         OperationQueue *operations;
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
-        WrongNode wrong_nodes[WRONG_NODES_MAX];
+        Sightings sightings;
+        SightingsStore sightings_store;
+        BridgeWitness bridges;
+        struct {
+                NodeCheck *check;
+                uint64_t due_usec;
+                size_t next; /* in the list of domains */
+        } watch; /* of node_check_watch_bridges() */
         NodeUsers node_users;
         StateDir completed_requests; /* for completed_request_find(); may be DIR_NONE */
         LIST_HEAD(, RequestContext) requests;
@@ -95,6 +104,9 @@ typedef struct RequestedNode {
 
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
         Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
+
+/* Gives a monitor that has just been created the text of its agent's report. usec: see Testimony. */
+void request_take_report(RequestContext *request, const char *text, uint64_t usec);
 
 /* For a list or monitor request: finds the reply that it would get, and writes no audit record. */
 int request_new_unrecorded(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,

@@ -2,6 +2,7 @@
 
 #include "request/reply.h"
 #include "request/listing.h"
+#include "request/node-check.h"
 #include "worker/intent-log.h"
 #include "worker/outcome.h"
 
@@ -37,6 +38,8 @@ RequestContext *request_free(RequestContext *request) {
                 return NULL;
         LIST_REMOVE(request, entry);
         query_free(request->query);
+        node_check_free(request->node_check);
+        free(request->report);
         waiter_free(request->waiter);
         absence_free(request->proof);
         absence_free(request->start_lock);
@@ -98,6 +101,7 @@ static Failure failure_of(FenceCause cause) {
                 return (Failure){ AUDIT_FAILED, "allow", "not-found" };
         case FENCE_CAUSE_AMBIGUOUS:
         case FENCE_CAUSE_DISPUTED:
+        case FENCE_CAUSE_WRONG_NODE:
                 return (Failure){ AUDIT_FAILED, "allow", "ambiguous" };
         case FENCE_CAUSE_UNREACHABLE:
                 return (Failure){ AUDIT_FAILED, "allow", "unreachable" };

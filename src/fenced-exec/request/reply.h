@@ -32,7 +32,7 @@ struct RequestContext {
         FenceRequest fence;
         RequestedNode node;
         NodeClaim claim; /* once the node is translated */
-        char dispute[QUERY_ERROR_SIZE]; /* why a peer rejects it, or "" */
+        char dispute[QUERY_ERROR_SIZE]; /* why a peer or a witness rejects it, or "" */
         Policy *initial_policy; /* at the time of the request */
         RequestDone done;
         OperationReady ready; /* NULL: needs no grant */
@@ -46,6 +46,9 @@ struct RequestContext {
                 size_t n;
                 uint64_t deadline_usec;
         } unchecked; /* the nodes about which a monitor has yet to ask the peers */
+        NodeReport *report; /* of a monitor, or NULL */
+        uint64_t report_usec;
+        NodeCheck *node_check;
         ConfList unlisted; /* the members that a monitor has yet to look up */
 
         Waiter *waiter;
@@ -55,7 +58,6 @@ struct RequestContext {
         Reply reply;
 
         WorkerEvent termination; /* result of terminating one instance */
-        bool has_compared_node; /* request_compare_node() */
         RequestOrigin origin;
         bool is_repeated; /* `termination` is from an earlier attempt of this request */
         bool allowed; /* authorized, so the reply may be cached */

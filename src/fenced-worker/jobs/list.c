@@ -4,6 +4,8 @@
 
 #include "basic/names.h"
 #include "jobs/handlers.h"
+#include "libvirt/call-limit.h"
+#include "libvirt/domain-xml.h"
 #include "libvirt/lookup.h"
 #include "libvirt/silence.h"
 #include "sources/evaluate.h"
@@ -60,6 +62,28 @@ static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
         memcpy(ret->name, name, strlen(name) + 1);
         ret->state = listed_state(domain);
         return true;
+}
+
+static void fill_macs(const char *xml, WorkerRecord *record) {
+        DomainInterface interfaces[WORKER_MACS_MAX];
+        size_t n = domain_xml_interfaces(xml ?: "", interfaces);
+
+        for (size_t i = 0; i < n; i++)
+                record->macs[i] = interfaces[i].mac;
+}
+
+static bool needs_macs(const Job *job, const WorkerRecord *record) {
+        return job->input.flags & WORKER_JOB_MACS && record->state == VIR_DOMAIN_RUNNING;
+}
+
+static void fill_details(Libvirt *libvirt, const Job *job, virDomainPtr domain, WorkerRecord *record) {
+        if (job->input.flags & WORKER_JOB_LABELS)
+                libvirt_labels(job, domain, record->labels);
+        if (!needs_macs(job, record))
+                return;
+        call_limit_renew();
+        _cleanup_free_ char *xml = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
+        fill_macs(xml, record);
 }
 
 /* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
@@ -173,11 +197,8 @@ static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared
                 return job_fail(job, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
                 if ((!only_shared || libvirt_is_shared(libvirt, libvirt->listed.domains[i], only_shared)) &&
-                        fill_record(libvirt->listed.domains[i], records + n_used)) {
-                        if (job->input.flags & WORKER_JOB_LABELS)
-                                libvirt_labels(job, libvirt->listed.domains[i], records[n_used].labels);
-                        n_used++;
-                }
+                        fill_record(libvirt->listed.domains[i], records + n_used))
+                        fill_details(libvirt, job, libvirt->listed.domains[i], &records[n_used++]);
         qsort(records, n_used, sizeof(*records), compare_records);
         after = list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
         saved = list_if_needed(
@@ -215,6 +236,8 @@ static int list_reports(Libvirt *libvirt, Job *job) {
                         return r;
                 record->transient = has_peers && !report->is_persistent;
                 record->saved = report->image == PRESENCE_YES;
+                if (needs_macs(job, record))
+                        fill_macs(domains.list[i].xml, record);
                 if (job->input.flags & WORKER_JOB_LABELS)
                         COPY_STRING(record->labels, report->labels);
         }

@@ -6,6 +6,7 @@
 #include "rules/kill.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
+#include "sources/interfaces.h"
 #include "sources/records.h"
 
 typedef struct Resolution {
@@ -60,6 +61,12 @@ static uint32_t find_last_start(const Observer *o, Knowledge knowledge) {
         return msec < UINT32_MAX ? (uint32_t) msec + 1 : 0;
 }
 
+static bool needs_interfaces(const Observer *o, Standing standing) {
+        if (o->site.method != PROOF_BY_PIDFD || (standing != STANDING_OFF && standing != STANDING_ELSEWHERE))
+                return false;
+        return o->job->input.flags & WORKER_JOB_MACS || (standing == STANDING_OFF && !o->site.has_peers);
+}
+
 int libvirt_resolve(Libvirt *libvirt, Job *job) {
         static const PowerState powers[_STANDING_MAX] = {
                 [STANDING_RUNNING] = POWER_ON,
@@ -99,5 +106,7 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
                 .has_just_stopped = knowledge.standing == STANDING_OFF &&
                                     markers_say_stopped_within(&o, JUST_STOPPED_USEC),
         };
+        if (result->result == WORKER_FOUND && needs_interfaces(&o, knowledge.standing))
+                observer_report_interfaces(&o);
         return 0;
 }

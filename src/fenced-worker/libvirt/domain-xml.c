@@ -4,6 +4,8 @@
 #include "basic/xml.h"
 #include "channel/filter-xml.h"
 
+#include <netinet/ether.h>
+
 /* Calls `each` with the value of every matching node, until it returns true. */
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
         void *userdata) {
@@ -55,6 +57,23 @@ static bool is_same_mac(const char *value, void *userdata) {
 
 bool domain_xml_has_mac(const char *xml, const char *digits) {
         return any_value(xml, "/domain/devices/interface/mac/@address", is_same_mac, (void *) digits);
+}
+
+size_t domain_xml_interfaces(const char *xml, DomainInterface ret[static WORKER_MACS_MAX]) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
+        _cleanup_nodes_ xmlXPathObjectPtr found =
+                xml_select(doc ? xmlDocGetRootElement(doc) : NULL, "/domain/devices/interface", "");
+        const xmlNode *interface;
+        size_t n = 0;
+
+        for (int i = 0; n < WORKER_MACS_MAX && (interface = xml_item(found, i)); i++) {
+                if (!ether_aton_r(xml_get(xml_child(interface, "mac"), "address"), &ret[n].mac))
+                        continue;
+                COPY_STRING(ret[n].bridge, xml_get(xml_child(interface, "source"), "bridge"));
+                COPY_STRING(ret[n].network, xml_get(xml_child(interface, "source"), "network"));
+                n++;
+        }
+        return n;
 }
 
 static bool take_any(const char *value, void *userdata) {

@@ -15,6 +15,14 @@ bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *u
 /* True if an interface has this MAC address, which is given in lower case and without colons. */
 bool domain_xml_has_mac(const char *xml, const char *digits);
 
+typedef struct DomainInterface {
+        struct ether_addr mac;
+        char bridge[WORKER_PORT_SIZE], network[WORKER_NAME_SIZE]; /* or "" */
+} DomainInterface;
+
+/* Also for a stored definition. Returns how many it has found. */
+size_t domain_xml_interfaces(const char *xml, DomainInterface ret[static WORKER_MACS_MAX]);
+
 /* True if an interface names an nwfilter, of any kind. */
 bool domain_xml_has_filter(const char *xml);
 

@@ -40,11 +40,16 @@ void observe_markers(Observer *o) {
                 .is_accounted = !migration_state_is_unaccounted(o->uuid) };
 }
 
-bool markers_say_stopped_within(const Observer *o, uint64_t usec) {
-        uint64_t stopped_usec = 0;
+uint64_t markers_find_stop(const Observer *o) {
+        uint64_t usec = 0;
 
-        return libvirt_migration_state(o->libvirt, o->uuid, &stopped_usec) == MIGRATION_STOPPED_HERE &&
-               now_boottime() - stopped_usec < usec;
+        return libvirt_migration_state(o->libvirt, o->uuid, &usec) == MIGRATION_STOPPED_HERE ? usec : 0;
+}
+
+bool markers_say_stopped_within(const Observer *o, uint64_t usec) {
+        uint64_t stopped_usec = markers_find_stop(o);
+
+        return stopped_usec > 0 && now_boottime() - stopped_usec < usec;
 }
 
 /* The site's hooks may run before ours. */

@@ -9,5 +9,7 @@ void observe_markers(Observer *o);
 void observe_starts(Observer *o);
 void observe_intent(Observer *o);
 
+/* When the hook has seen the domain stop here (CLOCK_BOOTTIME), or 0. */
+uint64_t markers_find_stop(const Observer *o);
 /* True if the hook has seen the domain stop here within this time. */
 bool markers_say_stopped_within(const Observer *o, uint64_t usec);

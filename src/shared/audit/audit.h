@@ -17,7 +17,6 @@ typedef enum AuditKind {
         AUDIT_CANCELLED, /* the requester disconnected, or the deadline passed, before execution */
         AUDIT_STORM, /* fence rate limit exceeded. Each throttled request is also denied */
         AUDIT_HOST_POWER, /* a step in powering another host off and on. The reason describes it */
-        AUDIT_WRONG_NODE, /* the request contradicts Nodes=. It also has its usual record */
         AUDIT_HOST_EVENT, /* a host has changed its state, or an operator has given a command about it */
         _AUDIT_KIND_MAX,
 } AuditKind;
@@ -85,7 +84,6 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);
 #define MESSAGE_ID_CANCELLED  "66d7d859dbe0d4bdf932c108238ad005"
 #define MESSAGE_ID_STORM      "66d7d859dbe0d4bdf932c108238ad006"
 #define MESSAGE_ID_HOST_POWER "66d7d859dbe0d4bdf932c108238ad007"
-#define MESSAGE_ID_WRONG_NODE "66d7d859dbe0d4bdf932c108238ad008"
 #define MESSAGE_ID_HOST_EVENT "66d7d859dbe0d4bdf932c108238ad009"
 
 /* Sends records to journald (https://systemd.io/JOURNAL_NATIVE_PROTOCOL). sd_journal_sendv() would block while journald

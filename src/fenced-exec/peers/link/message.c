@@ -255,16 +255,18 @@ Action message_get_fence(PeerMessage *m) {
 }
 
 /* Of the requester, only what selects its groups. */
-static const Field claim_fields[] = {
-        TEXT(NodeClaim, node),
-        NUMBER(NodeClaim, requester.family, UINT16_MAX),
-        BYTES(NodeClaim, requester.address),
-        NUMBER(NodeClaim, requester.cid, UINT32_MAX),
-        TEXT(NodeClaim, requester.key),
-        TEXT(NodeClaim, requester.uuid),
-        TEXT(NodeClaim, requester.name),
-        TEXT(NodeClaim, requester.labels),
+static const Field claimant_fields[] = {
+        NUMBER(Requester, family, UINT16_MAX),
+        BYTES(Requester, address),
+        NUMBER(Requester, cid, UINT32_MAX),
+        TEXT(Requester, key),
+        TEXT(Requester, uuid),
+        TEXT(Requester, name),
+        TEXT(Requester, labels),
 };
+static const Layout claimant_layout = LAYOUT(claimant_fields);
+
+static const Field claim_fields[] = { TEXT(NodeClaim, node) };
 static const Layout claim_layout = LAYOUT(claim_fields);
 
 void message_put_claim(PeerMessage *m, const NodeClaim *claim) {
@@ -272,21 +274,81 @@ void message_put_claim(PeerMessage *m, const NodeClaim *claim) {
                 return;
         PeerMessage value = {};
         message_put(&value, &claim_layout, claim);
+        message_put(&value, &claimant_layout, &claim->requester);
         message_put_extension(m, PEER_TAG_NODE, value.bytes, (uint16_t) value.n);
+}
+
+/* Makes the value of an extension field a message of its own. Returns like message_get_extension(). */
+static int open_extension(PeerMessage *m, uint16_t tag, PeerMessage *ret) {
+        Extent extent = {};
+        int r = find_extension(m, tag, &extent);
+
+        ret->n = ret->at = 0;
+        ret->bad = false;
+        if (r > 0)
+                put_bytes(ret, m->bytes + extent.at, extent.size);
+        return r;
 }
 
 int message_get_claim(PeerMessage *m, NodeClaim *ret) {
         NodeClaim claim = {};
-        Extent extent = {};
-        int r = find_extension(m, PEER_TAG_NODE, &extent);
+        PeerMessage value;
+        int r = open_extension(m, PEER_TAG_NODE, &value);
 
         if (r <= 0)
                 return r;
-        PeerMessage value = {};
-        put_bytes(&value, m->bytes + extent.at, extent.size);
-        if (!message_get(&value, &claim_layout, &claim))
+        if (!message_get(&value, &claim_layout, &claim) ||
+                !message_get(&value, &claimant_layout, &claim.requester))
                 return -EBADMSG;
         *ret = claim;
+        return 1;
+}
+
+static const Field sighting_fields[] = {
+        NUMBER(Sighting, kind, UINT32_MAX),
+        NUMBER(Sighting, by_names, 1),
+        NUMBER(Sighting, was_stopped, 1),
+        TEXT(Sighting, node),
+        TEXT(Sighting, uuid),
+        TEXT(Sighting, name),
+        TEXT(Sighting, labels),
+        TEXT(Sighting, other_uuid),
+        TEXT(Sighting, other_name),
+};
+static const Layout sighting_layout = LAYOUT(sighting_fields);
+
+enum { SIGHTINGS_MAX = 2 * NODE_REPORT_NODES_MAX };
+
+static_assert(SIGHTINGS_MAX * (sizeof(Sighting) + 16) + 4096 < LINK_MESSAGE_MAX, "those of a report fit");
+
+void message_put_sightings(PeerMessage *m, const PeerSightings *sightings) {
+        assert(sightings->found.n <= SIGHTINGS_MAX);
+        if (sightings->found.n == 0)
+                return;
+        PeerMessage value = {};
+        message_put(&value, &claimant_layout, &sightings->requester);
+        for (size_t i = 0; i < sightings->found.n; i++)
+                message_put(&value, &sighting_layout, &sightings->found.list[i]);
+        message_put_extension(m, PEER_TAG_SIGHTINGS, value.bytes, (uint16_t) value.n);
+}
+
+int message_get_sightings(PeerMessage *m, PeerSightings *ret) {
+        PeerMessage value;
+        int r = open_extension(m, PEER_TAG_SIGHTINGS, &value);
+
+        if (r <= 0)
+                return r;
+        if (!message_get(&value, &claimant_layout, &ret->requester))
+                return -EBADMSG;
+        while (!message_is_read(&value)) {
+                Sighting s = {};
+
+                if (!message_get(&value, &sighting_layout, &s) || ret->found.n == SIGHTINGS_MAX)
+                        return -EBADMSG;
+                r = sightings_append(&ret->found, &s);
+                if (r < 0)
+                        return r;
+        }
         return 1;
 }
 
@@ -405,7 +467,7 @@ enum {
         DOMAINS_PER_MESSAGE = 128,
 };
 
-static_assert(DOMAINS_PER_MESSAGE * (sizeof(WorkerRecord) + 16) + 1024 < LINK_MESSAGE_MAX,
+static_assert(DOMAINS_PER_MESSAGE * (offsetof(WorkerRecord, macs) + 16) + 1024 < LINK_MESSAGE_MAX,
         "they fit with the longest names and labels");
 
 void message_put_record(PeerMessage *m, const WorkerRecord *record) {
@@ -501,6 +563,42 @@ static const Field result_fields[] = {
 };
 static const Layout result_layout = LAYOUT(result_fields);
 
+enum { MACS_MAX = 4096 }; /* of one host; further ones are left out */
+
+static void put_macs(PeerMessage *m, const WorkerRecord *records, size_t n) {
+        PeerMessage value;
+        size_t n_macs = 0;
+
+        value.n = 0;
+        value.bad = false;
+        for (size_t i = 0; i < n; i++)
+                for (size_t k = 0;
+                        k < WORKER_MACS_MAX && !mac_is_zero(&records[i].macs[k]) && n_macs++ < MACS_MAX;
+                        k++) {
+                        put_number(&value, i, 2);
+                        put_bytes(&value, &records[i].macs[k], ETH_ALEN);
+                }
+        if (n_macs > 0)
+                message_put_extension(m, PEER_TAG_MACS, value.bytes, (uint16_t) value.n);
+}
+
+void message_get_macs(PeerMessage *m, PeerList *list) {
+        PeerMessage value;
+
+        (void) open_extension(m, PEER_TAG_MACS, &value);
+        while (!message_is_read(&value)) {
+                size_t i = get_number(&value, 2), k = 0;
+                struct ether_addr mac = {};
+
+                get_bytes(&value, &mac, sizeof(mac));
+                if (value.bad || i >= list->n)
+                        return;
+                while (k < WORKER_MACS_MAX - 1 && !mac_is_zero(&list->records[i].macs[k]))
+                        k++;
+                list->records[i].macs[k] = mac;
+        }
+}
+
 void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerRecord *records) {
         const ResolveReport report = result->job == WORKER_JOB_RESOLVE ? result->resolve : (ResolveReport){};
         WireResult wire = { .result = WIRE_NUMBER(wire_results, result->result),
@@ -523,6 +621,7 @@ void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerR
         else if (report.is_executing)
                 COPY_STRING(wire.word, WORD_EXECUTING);
         message_put(m, &result_layout, &wire);
+        put_macs(m, records, result->n_records);
         if (report.started_msec > 0 &&
                 (result->result == WORKER_FOUND || result->result == WORKER_NOT_FOUND))
                 message_put_extension(

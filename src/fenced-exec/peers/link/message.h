@@ -10,7 +10,7 @@
 #include "ipc/worker-protocol.h"
 #include "peers/states/clocks.h"
 #include "peers/states/host-states.h"
-#include "policy/nodes.h"
+#include "policy/sightings.h"
 #include "protocol/auth.h"
 
 enum { MESSAGE_MAC_SIZE = 64 };
@@ -94,6 +94,8 @@ enum {
         PEER_TAG_STARTED = 8,
         PEER_TAG_NODE = 9,
         PEER_TAG_EARLY_REPLY = 10,
+        PEER_TAG_MACS = 11,
+        PEER_TAG_SIGHTINGS = 12,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
@@ -115,6 +117,10 @@ Action message_get_fence(PeerMessage *m);
 /* For a QUERY that locates a domain. The first adds nothing without a node. The second returns like message_get_extension(). */
 void message_put_claim(PeerMessage *m, const NodeClaim *claim);
 int message_get_claim(PeerMessage *m, NodeClaim *ret);
+
+/* Likewise. The first adds nothing without a sighting. After the second, the caller frees ret->found, also on failure; its times are zero. */
+void message_put_sightings(PeerMessage *m, const PeerSightings *sightings);
+int message_get_sightings(PeerMessage *m, PeerSightings *ret);
 
 /* For a CANCEL without a call: the start of a domain has ended, by the receiver's clock at the earliest. */
 typedef struct LockRelease {
@@ -180,6 +186,9 @@ bool message_get_records(PeerMessage *m, PeerList *list);
 void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerRecord *records);
 /* job: what was asked. False also if the list is not complete. */
 bool message_get_result(PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret);
+
+/* Gives the records of the list the MAC addresses in its RESULT. */
+void message_get_macs(PeerMessage *m, PeerList *list);
 
 void message_put_report(PeerMessage *m, const HostReport *report);
 /* *ret must be zeroed. */

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Applies the sightings of policy/sightings.h to lookups, and asks this host's bridges. node-check.h takes the reports of agents. */
+
+#include "request/pipeline.h"
+
+/* The result of a RESOLVE on all backends. */
+typedef struct WitnessedLookup {
+        const Lookup *domain; /* that was found, or else last known by this name */
+        const Lookup *lookups;
+        size_t n_lookups;
+        const WorkerRecord *interfaces;
+        size_t n_interfaces;
+} WitnessedLookup;
+
+DomainStop witnesses_find_stop(const Dispatcher *dispatcher, const WitnessedLookup *lookup);
+
+/* Ends the sightings that the lookup outdates, and adds what the bridges of a stopped domain have seen. */
+DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup);
+
+/* requester: see sightings_add(). */
+void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sighting *list, size_t n);
+void witnesses_review_list(Dispatcher *dispatcher, const WorkerRecord *domains, size_t n, bool is_complete);
+void witnesses_review_policy(Dispatcher *dispatcher);
+
+/* The reason of a request that the sighting forbids, with the way out. */
+FenceCause witnesses_explain(
+        const Dispatcher *dispatcher, const Sighting *s, char ret[static QUERY_ERROR_SIZE]);
