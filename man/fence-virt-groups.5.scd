@@ -53,7 +53,8 @@ Sources=key:web
 
 	Pacemaker asks for a node, but libvirt knows only domains. For a fence device with _node\_names=1_, the host therefore translates
 	the name: with _web2=node2_, a request for node2 fences web2, and a request for web2 is denied. For a device with _pcmk\_host\_map_,
-	Pacemaker translates, and the host only warns if a request contradicts the pairs.
+	Pacemaker translates, and the request fails if a group of the domain gives that node to another member. The host compares the pairs
+	with what the cluster shows; see "Which domain is the node" in *fence-virt*(7).
 
 	The host uses the pairs of all groups that the requester may fence. The host denies the request if two members of those groups have the
 	requested node name, or if the domain has two node names. The device's _monitor_ then fails too, and so does *fence-virtctl status*. That failure of the

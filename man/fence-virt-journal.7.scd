@@ -28,8 +28,7 @@ journalctl -t fence-virt \\
 Empty fields are omitted.
 
 *MESSAGE_ID*
-	The kind of record: done, failed, denied, refused, cancelled, host power, host event, wrong node, which is a warning in
-	addition to the request's own record, or storm, which is logged once a minute at
+	The kind of record: done, failed, denied, refused, cancelled, host power, host event, or storm, which is logged once a minute at
 	priority "critical" while a fence rate limit is exceeded. *journalctl --list-catalog* lists the IDs.
 
 *FENCE_REQUEST_ID*
@@ -83,7 +82,8 @@ Empty fields are omitted.
 	Denied: _no-group_ (requester and target share none), _no-action_ (_Actions=_), _protected_ (_Never=_), _unknown-node_, _unknown-domain_,
 	_node-conflict_ (several members have that node) or _rate-limit_.
 
-	Failed: _unidentified_ (the requester's domain), _not-found_, _ambiguous_, _disputed_ (the hosts or members differ about a node),
+	Failed: _unidentified_ (the requester's domain), _not-found_, _ambiguous_, _disputed_ (the hosts or members differ about a node, or a witness
+	objects), _wrong-node_ (the fence device has named the domain of another node),
 	_unreachable_, _unproven_ (the domain may run elsewhere), _operation_ (the backend has failed), _busy_, _timeout_ or _requester-fenced_.
 
 *FENCE_PROOF*

@@ -82,6 +82,8 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 - impersonate other holders of the key, and the host to them.
 - fence at a low rate, since the limits stop only storms. Two misused keys can exhaust the host's limit, delaying a third.
 - consume a transport's CPU share by using many addresses, or over multicast exhaust another key holder's rate limit.
+- block the fence of a domain that it may fence, by a false report of its cluster's nodes. The status then fails, and its cure may name any domain whose
+  MAC address the attacker knows. Check that name before you add it.
 - take over another guest's address, and with it the rights of a group that lists this address.
 - without a Linux bridge, pass _LocalGuestsOnly=yes_ from another machine on the link, by taking the MAC address of a local guest.
 - on a NAT network that masquerades multicast, have the host connect to port 1024 or above of a neighbour.
@@ -92,11 +94,13 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 
 - act on, list, or learn the names of domains outside its groups, except by the timing of a slow lookup.
 - fence a domain listed in _Never=_.
+- block the fence of another domain by a report. But any machine on a Linux bridge can block that of a stopped guest there, by using its MAC address;
+  the _clean-traffic_ filter prevents that for guests.
 - obtain the rights of a neighbour's domain, which apply only while every port is filtered.
 
 # GUEST ON A CHANNEL
 
-*Can* do what the policy grants to its domain.
+*Can* do what the policy grants to its domain, and send false reports as above.
 
 *Cannot* impersonate another domain: the kernel identifies the peer process, and libvirt its domain. Cannot delay other
 guests: the host limits how much it reads.

@@ -96,13 +96,6 @@ The _hook_ is fence-virt's libvirt hook; *fence-virtctl doctor* says if it is no
 _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see
 *fence-virt-security*(7).
 
-*Wrong guest*
-	fence-virt fences the domain that your configuration names for a node, and cannot check that the node really runs in that domain.
-	For example, if _Nodes=_ or _pcmk\_host\_map_ maps node2 to web3, a fence of node2 kills web3 and succeeds, while node2 runs on.
-
-	For each guest, run *fence-virtctl test web --real web2* on its host. It prints a fence command; run that on another cluster node, and
-	watch that this very node reboots. Move the resources off the guests first. Repeat that after each change of a name.
-
 *Unknown host*
 	A host knows only its own guests and those of the connected hosts. Suppose that web2 is stopped on kvm1, and runs on kvm2, which is
 	not connected. kvm1 normally refuses to report web2 as off, because the guest's disks are shared. But kvm1 does report web2 as off:
@@ -114,6 +107,15 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	web2 has left is down and another one answers, or if web2 has migrated twice within seconds.
 
 	Connect all hosts that can run a guest, instead of using those settings. If you have copied a guest's disks to another host, undefine the old copy.
+
+	All of this needs a guest that is not seen to run; see "Which domain is the node".
+
+*Wrong guest*
+	If _Nodes=_ or _pcmk\_host\_map_ gives node2 the domain web3, and no witness has seen that this is wrong, a fence of node2 kills web3 and succeeds while node2 runs on.
+	That takes the distribution's agent, a device without a monitor, or nodes that cannot see each other's MAC addresses; see "Which domain is the node".
+
+	In such a cluster, run *fence-virtctl test web --real web2* for each guest on its host. It prints a fence command; run that on another cluster node, and
+	watch that this very node reboots. Move the resources off the guests first. Repeat that after each change of a name.
 
 *Early confirmation*
 	*fence-virtctl host kvm2 confirm-off* tells the other hosts that kvm2 has no power, and they believe you. If kvm2 still runs, or wakes
@@ -347,6 +349,45 @@ read the journal there.
 
 _shared-storage.md_ says which kinds of storage have been tested.
 
+## Which domain is the node
+
+A cluster asks for a node, and the host ends a domain. Two witnesses check that they are the same:
+
+- At each _monitor_, our agent tells the host its own node name, and the MAC address of each other node of _corosync.conf_ that answers on its
+  first link. The host knows which running domain, here or on a connected host, has that address.
+- A host without peers looks for the MAC addresses of a stopped member in the forwarding table of its Linux bridge. It does so for each request,
+  for *fence-virtctl status*, and after a _monitor_ of any agent.
+
+While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status_ fail for that domain, the device's _monitor_ fails, and
+*fence-virtctl* prints the cure.
+
+[[ *Seen*
+:< *Usual cause*
+:< *The objection ends when*
+|  node2 is another domain than _Nodes=_ says
+:  exchanged, misspelt or short names; a clone has replaced the domain
+:  the pair is corrected, or a monitor shows that it is right
+|  node2 answers, or the MAC address of web2 is in use, more than two seconds after web2 has stopped
+:  web2 was copied to a host that is not connected
+:  web2 runs here or on a connected host, or is undefined
+
+An objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. It only refuses, and never changes a pair.
+It counts only from a requester that may fence the domain. Should one be wrong, run _rm /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
+each host.
+
+The host does not know a device's _pcmk\_host\_map_. So a wrong map fails only at the fence: if _Nodes=_ gives the node to another member, or if a
+monitor of the last ten minutes has shown the domain to be another node.
+
+Without evidence, a fence proceeds. The witnesses do not see:
+
+- a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
+- the other nodes behind a router or proxy ARP. The agent then reports only its own node, which is the one that runs the monitor;
+- a MAC address that libvirt does not know, as that of a bridge inside the guest, or of a ninth interface. The agent still reports that the node is alive;
+- a clone that is no member, or is on an unknown host, if it has a new MAC address and drops pings;
+- a copy that runs while the old domain runs too;
+- with the distribution's agent, a raw key over multicast, or a host of release 0.8.0: anything that the bridge does not see;
+- on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy with a new MAC address.
+
 ## On a single host
 
 [[ *Target of an* off *request*
@@ -431,14 +472,14 @@ definition and image. kvm1 must not report web2 as off, nor start that copy, bec
 
 Before you copy a guest, list it in _AllowAbsent=_ of its group on both hosts. That tells each host that there is another. While the guest is stopped,
 kvm1 then neither reports it as off nor starts it, provided that it has a _<shareable/>_ disk that another host can reach. Without _AllowAbsent=_, or
-without such a disk, a host cannot tell an old copy from a stopped guest.
+without such a disk, a host can tell an old copy from a stopped guest only by a witness; see "Which domain is the node".
 
 *fence-virtctl add* and the status warn of a stopped member of _AllowAbsent=_. If the guest has moved to another host, undefine the copy on
 this one. Otherwise start it with *virsh start*. If a _reboot_ has killed a running member of _AllowAbsent=_, the host tries to restart it before it replies.
 If it cannot, the guest stays off, and the status warns.
 
 In one case kvm1 does report the stopped guest as off, so that a cluster can fence a guest that has just crashed. For two minutes after web2 has stopped on kvm1, kvm1 assumes
-that web2 runs nowhere else, and reports web2 as off. That is wrong if you have started the copy meanwhile, so undefine the old copy before you start the new one.
+that web2 runs nowhere else, and reports web2 as off. That is wrong if you have started the copy meanwhile and no witness has seen it, so undefine the old copy before you start the new one.
 The exception needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
 
 ## On connected hosts
@@ -544,7 +585,7 @@ _/etc/fence-virt_
 	Settings, groups and keys.
 
 _/var/lib/fence-virt_, _/var/lib/fence-virt-hook_
-	The last valid configuration, the states of hosts, migration markers, fence times and held starts.
+	The last valid configuration, the objections of the witnesses, the states of hosts, migration markers, fence times and held starts.
 
 _/var/lib/fence-virt-accepted_
 	The last valid copies of _channels.conf_ and of the files with passwords. A copy is removed at the next reload after its original.

@@ -59,7 +59,7 @@ Parameter names for standard input are shown in brackets. Long options also take
 	single host without _OnlyHost=yes_; see *fence-virt*(7).
 
 	A guest that you have shut down is started too, if Pacemaker fences it, as it does with a node that is missing when the cluster starts.
-	If you have copied a guest to an independent host, *undefine the old copy*, or it may be started as a second instance.
+	If you have copied a guest to an independent host, *undefine the old copy*. Unless the host has seen the guest run, it may be started as a second instance.
 
 *-k*, *--key-file*=_FILE_ [_key_file_]
 	The key shared with the host, see KEY.
@@ -127,6 +127,13 @@ open port 1229/tcp in the guest's firewall. If another agent is using the port, 
 
 With *-T*, *fence_xvm* uses TCP. Since the legacy fence_xvm ignores _ipaddr_ on standard input, that parameter selects TCP
 only if the address accepts a connection within a second.
+
+# THE MONITOR
+
+If corosync runs with several nodes, _monitor_ first tells the host which machines they are. The agent asks each node that is a neighbor on its first
+link by ARP or neighbor discovery, and by a ping that no router forwards. It waits up to 0.3 seconds for their answers, and as long for names that
+_/etc/hosts_ lacks. The monitor fails if the host finds a contradiction; see "Which domain is the node" in *fence-virt*(7). Over multicast, the report needs
+an FX2-only key.
 
 # A NODE WITHOUT A NETWORK
 
@@ -244,7 +251,7 @@ _pcmk\_action\_limit=-1_
 Over multicast with _LocalGuestsOnly=no_, another host with the key may translate a node's name for its own cluster. So with a key, and
 with the distribution's agent or fence_virtd, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
 device for each node and _pcmk\_host\_list=NODE_. The agent tells the host _nodename_ before an _off_ or _reboot_, and the
-host warns if the domain contradicts _Nodes=_. That needs a name of at most 52 bytes, and over multicast an FX2-only key.
+request fails if the host knows that node as another domain. That needs a name of at most 52 bytes, and over multicast an FX2-only key.
 
 Pacemaker adds the node's name, or its entry in the map, as _port_ (up to 3.0.0) or _plug_. Of two different domains, the
 agent disregards the one that equals _nodename_; if neither does, it fails. With a domain on standard input, _list_ prints

@@ -77,7 +77,7 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 . likewise, after it has stopped by itself
 . likewise, without an operator, after its host has failed; _unknown_ without peers
 . cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_,
-  _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _pending-write_, _shared-storage_, _ungated_,
+  _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _pending-write_, _runs-elsewhere_, _shared-storage_, _ungated_,
   _may-have-migrated_, _transient_, _host-failure_ or _elsewhere_ (_AllowAbsent=_; the answers are then _unknown_)
 . detail of the cause. That of _transient_ is empty unless _shared-storage_ applies too
 . for an absent member, the most similar name
