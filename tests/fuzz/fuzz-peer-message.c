@@ -59,6 +59,33 @@ static void check_records(PeerMessage *in) {
         free(list.records);
 }
 
+static void check_sightings(PeerMessage *in) {
+        static PeerMessage out;
+        PeerSightings told = {}, again = {};
+
+        if (message_get_sightings(in, &told) > 0 && told.found.n > 0) {
+                out.n = 0;
+                message_put_sightings(&out, &told);
+                check(message_get_sightings(rewound(&out), &again) > 0 && again.found.n == told.found.n);
+        }
+        for (size_t i = 0; i < again.found.n; i++) {
+                const Sighting *s = &told.found.list[i], *same = &again.found.list[i];
+
+                check(s->kind == same->kind && streq(s->node, same->node) && streq(s->uuid, same->uuid));
+                check(!s->is_kept && s->usec == 0);
+        }
+        sightings_done(&told.found);
+        sightings_done(&again.found);
+}
+
+/* The last record is not in the list. */
+static void check_macs(PeerMessage *in) {
+        WorkerRecord records[3] = {};
+
+        message_get_macs(in, &(PeerList){ .records = records, .n = 2 });
+        check(mac_is_zero(&records[2].macs[0]) && !records[1].name[0] && !records[2].name[0]);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const Layout *const layouts[] = { &forwarded_request_layout, &declaration_part_layout, &check_layout,
                 &verdict_layout };
@@ -73,6 +100,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_result(rewound(&in), WORKER_JOB_RESOLVE);
         check_result(rewound(&in), WORKER_JOB_ACT);
         check_records(rewound(&in));
+        check_sightings(rewound(&in));
+        check_macs(rewound(&in));
         HostReport report = {};
         check(!message_get_report(rewound(&in), &report) || report.n <= NODES_MAX);
         int version = negotiation_accept(rewound(&in));

@@ -40,7 +40,7 @@ shared_tests = {
         'token-bucket': [shared_dep],
 }
 if want_host
-        shared_tests += {'xml': [shared_dep, xml_dep]}
+        shared_tests += {'node-report': [exec_core_dep], 'xml': [shared_dep, xml_dep]}
 endif
 # Criterion finds its cases by their section, which --gc-sections takes for garbage.
 foreach name, deps : shared_tests
