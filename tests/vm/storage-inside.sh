@@ -156,6 +156,19 @@ healthy_rows() { # KIND
         done
 }
 
+# For tests/bench/storage-vm: one mode for each way in which writes end. The first fence starts the services, and does not count.
+time_rows() { # KIND
+        local mode began is_first=yes
+        for mode in threads-none threads-{none,default}{,,} io_uring-none{,,}; do
+                node_up "$1-$mode-alone" "$mode" "$(disk "$1" 1)" && guest_writes "$1-$mode-alone" 1 G -f && sleep 2 || return
+                began=${EPOCHREALTIME/./}
+                ask off "$1-$mode-alone" >&2 || return
+                [ -n "$is_first" ] || echo "$mode $(((${EPOCHREALTIME/./} - began) / 1000))"
+                is_first=
+                virsh -q undefine "$1-$mode-alone" >&2 || return
+        done
+}
+
 dead_names() { # KIND
         local mode
         for mode in "${modes[@]}"; do
