@@ -7,7 +7,7 @@ compat_tests = {
                 ['test-fence-times.c', 'test-held-starts.c', 'test-locks.c', 'test-start-records.c']],
         'peer': [exec_shell_dep, ['test-node-names.c', 'test-peer-5.c']],
         'text-state': [[exec_shell_dep, change_dep, libvirt_admin, backends['delegate'] ? power_dep : []],
-                ['test-host-identity.c', 'test-maintenance.c', 'test-node-disputes.c', 'test-pause.c', 'test-power-state.c',
+                ['test-host-identity.c', 'test-maintenance.c', 'test-node-disputes.c', 'test-pause.c', 'test-power-state.c', 'test-sightings.c',
                         backends['delegate'] ? 'test-device-files.c' : []]],
 }
 if want_agent

@@ -215,3 +215,14 @@ Test(domain_log, a_save_outlasts_any_number_of_killed_restores) {
                 end = stpcpy(end, restore);
         cr_expect_neq(log_last_save(log, strlen(log), "00000000-0000-4000-8000-000000000001"), 0);
 }
+
+Test(domain_log, a_stop_that_is_not_logged_is_old_only_after_a_boot) {
+        const uint64_t now = START_USEC + 3600 * USEC_PER_SEC, early = START_USEC - 1, late = START_USEC + 1;
+        const LogInstance stopped = parse(START END("crashed")), started = parse(START), rotated = parse("");
+
+        cr_expect_eq(log_stopped_since(&stopped, early, now), UINT64_C(1797495010931000));
+        cr_expect_eq(log_stopped_since(&started, early, now), now);
+        cr_expect_eq(log_stopped_since(&started, late, now), START_USEC);
+        cr_expect_eq(log_stopped_since(&rotated, early, now), 1);
+        cr_expect_eq(log_stopped_since(&(LogInstance){}, early, now), 0);
+}

@@ -88,3 +88,19 @@ Test(domain_xml, a_filter_is_clean_when_the_guest_has_no_choice) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++)
                 cr_expect_eq(filter_xml_is_clean(rows[i].xml), rows[i].is, "%zu", i);
 }
+
+Test(domain_xml, an_interface_has_its_address_and_its_bridge_or_network) {
+        static const char xml[] =
+                "<domain><devices>"
+                "<interface type='bridge'><mac address='52:54:00:00:0a:01'/><source bridge='br0'/></interface>"
+                "<interface type='user'/>"
+                "<interface type='network'><mac address='52:54:00:00:0a:02'/><source network='lan'/></interface>"
+                "</devices></domain>";
+        DomainInterface found[WORKER_MACS_MAX];
+
+        cr_assert_eq(domain_xml_interfaces(xml, found), 2);
+        cr_expect_arr_eq(&found[0].mac, "\x52\x54\x00\x00\x0a\x01", ETH_ALEN);
+        cr_expect(streq(found[0].bridge, "br0") && streq(found[0].network, ""));
+        cr_expect(streq(found[1].bridge, "") && streq(found[1].network, "lan"));
+        cr_expect_eq(domain_xml_interfaces("", found), 0);
+}

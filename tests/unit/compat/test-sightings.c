@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The stored objections of the witnesses stay in force. */
+
+#include "golden.h"
+
+#include "request/sightings-store.h"
+
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+}
+
+TestSuite(sightings, .init = set_up, .fini = scratch_tear_down);
+
+Test(sightings, each_kind_keeps_its_fields) {
+        _cleanup_(sightings_done) Sightings all = {};
+        SightingsStore store;
+
+        golden_install("sightings-1", "sightings");
+        sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
+        cr_assert_eq(all.n, 3);
+        const Sighting *is = &all.list[0], *is_not = &all.list[1], *elsewhere = &all.list[2];
+        cr_expect(is->kind == SIGHTING_IS_NODE && is->by_names && is->is_kept);
+        cr_expect(streq(is->node, "node2.example.com") && streq(is->name, "my vm"));
+        cr_expect(is_not->kind == SIGHTING_NOT_NODE && streq(is_not->node, "node3"));
+        cr_expect(streq(is_not->labels, "metadata:web") && streq(is_not->other_name, "web3-new"));
+        cr_expect(elsewhere->kind == SIGHTING_ELSEWHERE && elsewhere->usec == 900 * USEC_PER_SEC);
+        cr_expect_str_eq(elsewhere->uuid, "00000000-0000-4000-8000-000000000001");
+
+        _cleanup_free_ char *text = sightings_format(&all);
+        golden_expect_text("sightings-1", text);
+}
