@@ -386,7 +386,8 @@ Without evidence, a fence proceeds. The witnesses do not see:
 - a clone that is no member, or is on an unknown host, if it has a new MAC address and drops pings;
 - a copy that runs while the old domain runs too;
 - with the distribution's agent, a raw key over multicast, or a host of release 0.8.0: anything that the bridge does not see;
-- on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy with a new MAC address.
+- on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host or with a new MAC address;
+- a map that names a stopped domain for a node that has no pair in _Nodes=_.
 
 ## On a single host
 

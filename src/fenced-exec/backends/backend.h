@@ -73,6 +73,7 @@ struct Backend {
         bool unresponsive; /* has tasks, but does not respond */
         uint32_t node; /* node ID of a peer, otherwise 0 */
         uint64_t recovery_usec; /* if unresponsive: by when a restart should be over */
+        uint64_t joined_usec; /* peers only: of its last HELLO (CLOCK_REALTIME) */
         char remedy[200]; /* peers only: advice for the operator if it is unresponsive */
         bool off; /* peers only: known to be down at the last update */
         char last_error[WORKER_MESSAGE_SIZE]; /* why the last task failed to reach it, or "" */

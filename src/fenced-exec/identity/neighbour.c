@@ -165,6 +165,9 @@ bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64
                 return false;
         if (find_entry(&query, link.index, &link, mac->ether_addr_octet, &fdb) < 0 || !fdb.has_age)
                 return false;
+        /* Otherwise any guest of this host could block the fence of another. */
+        if (find_link(&query, fdb.port, &link) < 0 || link.is_tap)
+                return false;
         *ret_usec = fdb.age_usec;
         return true;
 }

@@ -55,8 +55,8 @@ bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neig
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
         bool (*is_known)(const char *name, void *userdata), void *userdata);
 
-/* How long ago the bridge with this name has last got a frame from the MAC address. False if it has no such entry. A BridgeWitness, whose
- * userdata is a NeighbourKernel. */
+/* How long ago the bridge with this name has last got a frame from the MAC address. False if it has no such entry, or has it on a tap.
+ * A BridgeWitness, whose userdata is a NeighbourKernel. */
 bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64_t *ret_usec, void *kernel);
 
 /* The reason for a refusal, as a static string for the audit record. */

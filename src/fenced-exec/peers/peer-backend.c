@@ -495,6 +495,7 @@ bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head) {
                 return false;
         peer_backend_disconnect(peer); /* if it was connected, its executor has restarted */
         peer->connected = true;
+        peer->backend.joined_usec = clock_usec(CLOCK_REALTIME);
         peer->id = head->from;
         peer->offset_usec = (int64_t) (head->clock_usec - now_boottime());
         peer->boot = head->boot;

@@ -16,7 +16,6 @@ enum {
         FIELD_KIND,
         FIELD_USEC,
         FIELD_BY_NAMES,
-        FIELD_WAS_STOPPED,
         FIELD_NODE,
         FIELD_UUID,
         FIELD_NAME,
@@ -45,9 +44,9 @@ char *sightings_format(const Sightings *all) {
                 const Sighting *s = &all->list[i];
 
                 if (s->is_kept)
-                        (void) fprintf(f, "%s\t%" PRIu64 "\t%d\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n",
-                                kinds[s->kind], s->usec, s->by_names, s->was_stopped, s->node, s->uuid,
-                                s->name, s->labels, s->other_uuid, s->other_name);
+                        (void) fprintf(f, "%s\t%" PRIu64 "\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", kinds[s->kind],
+                                s->usec, s->by_names, s->node, s->uuid, s->name, s->labels, s->other_uuid,
+                                s->other_name);
         }
         if (fclose(f) != 0)
                 free(TAKE(text, NULL));
@@ -63,7 +62,7 @@ static bool parse_line(char *line, Sighting *ret) {
         Sighting s = { .kind = (uint32_t) find_word(
                                kinds, ELEMENTSOF(kinds), fields[FIELD_KIND], SIGHTING_NONE),
                 .by_names = streq(fields[FIELD_BY_NAMES], "1"),
-                .was_stopped = streq(fields[FIELD_WAS_STOPPED], "1"),
+
                 .is_kept = true,
                 .usec = strtoull(fields[FIELD_USEC], NULL, 10) };
         COPY_STRING(s.node, fields[FIELD_NODE]);

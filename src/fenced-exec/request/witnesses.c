@@ -10,7 +10,16 @@ static uint64_t later(uint64_t a, uint64_t b) {
         return a > b ? a : b;
 }
 
-/* The inventory learns of a stop only while this executor runs. A host that does not answer may run the domain. */
+/* The inventory has learned of every stop since then. */
+static uint64_t find_watched_since(const Dispatcher *dispatcher) {
+        uint64_t usec = dispatcher->rules.loaded_usec;
+
+        for (size_t i = 0; i < dispatcher->backends.n; i++)
+                usec = later(usec, dispatcher->backends.list[i]->joined_usec);
+        return usec;
+}
+
+/* A host that does not answer may run the domain. */
 static DomainStop find_stop_with_peers(const Dispatcher *dispatcher, const WitnessedLookup *lookup) {
         const Inventory *inventory = &dispatcher->inventory;
         uint64_t now = clock_usec(CLOCK_REALTIME);
@@ -26,7 +35,7 @@ static DomainStop find_stop_with_peers(const Dispatcher *dispatcher, const Witne
                 if (l->started_msec > 0)
                         stop.ran_usec = later(stop.ran_usec, now - l->started_msec * USEC_PER_MSEC);
         if (!may_run)
-                stop.since_usec = later(stop.ran_usec, dispatcher->rules.loaded_usec);
+                stop.since_usec = later(stop.ran_usec, find_watched_since(dispatcher));
         return stop;
 }
 

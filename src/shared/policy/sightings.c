@@ -57,13 +57,17 @@ static bool has_expired(const Sighting *s, uint64_t now_usec) {
 }
 
 /* A device with a map may know a node by another name than Nodes= does, and has no use for the name of a domain without a pair. */
-static bool differs_from_policy(const Sighting *s, const Policy *policy) {
+static const char *configured_node(const Sighting *s, const Policy *policy) {
         const NodeNames names = node_names_of(policy, SIGHTING_DOMAIN(s));
 
+        return s->by_names ? node_name_of(&names, SIGHTING_DOMAIN(s))
+                           : node_pair_of(&names, SIGHTING_DOMAIN(s));
+}
+
+static bool differs_from_policy(const Sighting *s, const Policy *policy) {
         if (s->kind == SIGHTING_ELSEWHERE || !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
                 return false;
-        const char *node = s->by_names ? node_name_of(&names, SIGHTING_DOMAIN(s))
-                                       : node_pair_of(&names, SIGHTING_DOMAIN(s));
+        const char *node = configured_node(s, policy);
         if (s->kind == SIGHTING_NOT_NODE)
                 return node && has_node(s, node);
         return s->by_names && node && !has_node(s, node);
@@ -126,32 +130,26 @@ void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const Dom
 }
 
 typedef struct Presences {
-        bool exists, runs, other_runs;
+        bool exists, runs;
 } Presences;
 
 static Presences find_in_list(const Sighting *s, const WorkerRecord *domains, size_t n) {
         Presences p = {};
 
         for (const WorkerRecord *d = domains; d && d < domains + n; d++) {
-                bool is_it = sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }),
-                     runs = d->state == WORKER_STATE_RUNNING;
-
-                p.exists = p.exists || is_it;
-                p.runs = p.runs || (is_it && runs);
-                p.other_runs = p.other_runs || (runs && uuid_equal(s->other_uuid, d->uuid));
+                if (!sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }))
+                        continue;
+                p.exists = true;
+                p.runs = p.runs || d->state == WORKER_STATE_RUNNING;
         }
         return p;
 }
 
-/* That the other domain has stopped is not enough: that may be the failure for which its node is fenced. */
+/* What happens to the other domain ends nothing: that may be the failure for which its node is fenced. */
 static bool has_ended(const Sighting *s, Presences p, bool is_complete) {
         if (s->kind == SIGHTING_ELSEWHERE && p.runs)
                 return true;
-        if (!is_complete)
-                return false;
-        if (s->kind == SIGHTING_NOT_NODE && s->was_stopped && p.runs && !p.other_runs)
-                return true;
-        return s->is_kept ? !p.exists : !p.runs;
+        return is_complete && (s->is_kept ? !p.exists : !p.runs);
 }
 
 void sightings_review_list(
@@ -164,11 +162,18 @@ void sightings_review_list(
         }
 }
 
+/* The node's answer says nothing about a domain that is now paired with another. */
+static bool has_lost_pair(const Sighting *s, const Policy *policy) {
+        const char *node = configured_node(s, policy);
+
+        return s->kind == SIGHTING_ELSEWHERE && s->node[0] && node && !has_node(s, node);
+}
+
 void sightings_review_policy(Sightings *all, const Policy *policy) {
         for (size_t i = all->n; i-- > 0;) {
                 Sighting *s = &all->list[i];
 
-                if (!policy_is_fenceable(policy, SIGHTING_DOMAIN(s)) ||
+                if (!policy_is_fenceable(policy, SIGHTING_DOMAIN(s)) || has_lost_pair(s, policy) ||
                         (s->kind == SIGHTING_NOT_NODE && !differs_from_policy(s, policy)))
                         drop(all, i);
                 else if (s->kind == SIGHTING_IS_NODE && s->is_kept && !differs_from_policy(s, policy)) {

@@ -28,7 +28,6 @@ typedef enum SightingKind {
 typedef struct Sighting {
         uint32_t kind; /* SightingKind */
         uint8_t by_names; /* the cluster's fence device has node_names=1 */
-        uint8_t was_stopped; /* NOT_NODE */
         uint8_t is_kept; /* it has contradicted the configuration, so it does not expire, and is stored */
         uint64_t usec;
         char node[WIRE_TARGET_MAX + 1];

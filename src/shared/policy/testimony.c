@@ -77,6 +77,14 @@ static const WorkerRecord *find_running(const Testimony *t, const char *uuid) {
         return NULL;
 }
 
+/* An address that two running members have does not tell which of them has answered. */
+static bool has_twin(const Testimony *t, const WorkerRecord *member, const struct ether_addr *mac) {
+        for (const WorkerRecord *d = t->domains; d < t->domains + t->n; d++)
+                if (runs(d) && has_mac(d, mac) && !uuid_equal(d->uuid, member->uuid) && may_fence(t, d))
+                        return true;
+        return false;
+}
+
 /* The guests of two labs on separate networks may have the same MAC addresses. The one that contradicts least is taken. */
 static const WorkerRecord *find_by_mac(
         const Testimony *t, const NodeNames *names, const ReportedNode *node) {
@@ -90,7 +98,7 @@ static const WorkerRecord *find_by_mac(
                 if (!best || (may_fence(t, d) && !may_fence(t, best)))
                         best = d;
         }
-        return best;
+        return best && has_twin(t, best, &node->mac) ? NULL : best;
 }
 
 /* A router that answers for a node may be a domain too, but it is no member of that node's cluster. */
@@ -105,7 +113,7 @@ static const WorkerRecord *find_seen(const Testimony *t, const NodeNames *names,
         return node_names_narrow(&common, &domain) ? d : NULL;
 }
 
-/* Of its definitions on several hosts, the one that runs, or else the one that was looked up. */
+/* Of its definitions on several hosts, the one that runs, or else the one that was looked up and has stopped last. */
 static const WorkerRecord *find_paired(const Testimony *t, const NodeNames *names, const char *node) {
         const WorkerRecord *found = NULL;
 
@@ -114,7 +122,7 @@ static const WorkerRecord *find_paired(const Testimony *t, const NodeNames *name
                         continue;
                 if (runs(d))
                         return d;
-                if (!found || t->stops[d - t->domains].since_usec != 0)
+                if (!found || t->stops[d - t->domains].since_usec > t->stops[found - t->domains].since_usec)
                         found = d;
         }
         return found;
@@ -137,9 +145,12 @@ static Cluster find_cluster(const Testimony *t) {
         Cluster cluster = { node_names_for(t->policy, t->requester), t->by_names };
         const WorkerRecord *own = find_running(t, requester_uuid(t->requester));
 
-        for (size_t i = 0; !own && i < t->report->n; i++)
-                if (t->report->nodes[i].sign == NODE_SIGN_SELF)
-                        own = find_by_mac(t, &cluster.names, &t->report->nodes[i]);
+        for (const ReportedNode *node = t->report->nodes; !own && node < t->report->nodes + t->report->n;
+                node++) {
+                own = node->sign == NODE_SIGN_SELF ? find_by_mac(t, &cluster.names, node) : NULL;
+                if (own && has_twin(t, own, &node->mac))
+                        own = NULL;
+        }
         if (!t->by_names)
                 cluster.is_certain = narrow_to(&cluster.names, own);
         return cluster;
@@ -167,7 +178,6 @@ static Sighting judge_paired(
         if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired)) {
                 Sighting s = sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec);
 
-                s.was_stopped = !runs(paired);
                 COPY_STRING(s.other_name, seen->name);
                 COPY_STRING(s.other_uuid, seen->uuid);
                 return s;

@@ -307,7 +307,6 @@ int message_get_claim(PeerMessage *m, NodeClaim *ret) {
 static const Field sighting_fields[] = {
         NUMBER(Sighting, kind, UINT32_MAX),
         NUMBER(Sighting, by_names, 1),
-        NUMBER(Sighting, was_stopped, 1),
         TEXT(Sighting, node),
         TEXT(Sighting, uuid),
         TEXT(Sighting, name),
