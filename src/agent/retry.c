@@ -102,18 +102,20 @@ static void announce_node(const Transport *t, const RequestSpec *spec) {
 /* The nodes are asked after the first part. So the host knows that their answers are later than that, however long the rest takes. */
 static void report_nodes(const Transport *t, const RequestSpec *monitor) {
         uint64_t deadline = now_monotonic() + min_usec(usec_until(monitor->deadline) / 4, REPORT_USEC_MAX);
+        /* On a channel, the late reply to a part would be taken for that to the monitor. */
+        uint64_t reply_deadline = t->announce == ANNOUNCE_NEVER ? monitor->deadline : deadline;
         Extension part = request_refer(monitor, EXTENSION_REPORT);
         char text[NODE_REPORT_SIZE];
 
-        if (!cluster_has_nodes() || !send_extension(t, monitor, &part, deadline))
+        if (!cluster_has_nodes() || !send_extension(t, monitor, &part, reply_deadline))
                 return;
         const NodeReport report = cluster_nodes_report();
         node_report_format(&report, text);
         log_debug("Reporting the nodes: %s", text);
-        for (const char *rest = text; *rest; rest += strlen(part.node)) {
+        for (const char *rest = text; *rest && now_monotonic() < deadline; rest += strlen(part.node)) {
                 part.part++;
                 (void) snprintf(part.node, sizeof(part.node), "%.*s", EXTENSION_PART_MAX, rest);
-                if (!send_extension(t, monitor, &part, deadline))
+                if (!send_extension(t, monitor, &part, reply_deadline))
                         return;
         }
 }

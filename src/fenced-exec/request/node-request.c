@@ -97,12 +97,20 @@ bool request_node_is_found(
         return !found->cached || is_node(&names, node, &found->cached->domain, ret_reason);
 }
 
-FenceCause request_find_objection(RequestContext *request, const QueryResult *result, const Lookup *domain) {
+FenceCause request_find_objection(
+        RequestContext *request, const QueryResult *result, const CachedLocation *known) {
         Dispatcher *dispatcher = request->dispatcher;
-        const SightingTarget target = { policy_domain_of(domain), request->node.name,
+
+        if (!result->domain && !known)
+                return FENCE_CAUSE_NONE;
+        /* The state in the cache is old. */
+        const Lookup domain = result->domain ? *result->domain
+                                             : lookup_of_domain(known->domain.name, known->domain.uuid,
+                                                       known->domain.labels);
+        const SightingTarget target = { policy_domain_of(&domain), request->node.name,
                 request->node.is_target,
                 witnesses_take_lookup(
-                        dispatcher, &(WitnessedLookup){ domain, result->lookups, result->n_asked,
+                        dispatcher, &(WitnessedLookup){ &domain, result->lookups, result->n_asked,
                                             result->records, result->n_records }) };
         const Sighting *s = sightings_object(&dispatcher->sightings, &target, clock_usec(CLOCK_REALTIME));
         Reason reason;

@@ -458,8 +458,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_deny_delayed(request, &reason, is_known);
                 return;
         }
-        const Lookup *domain = result->domain ?: found.cached ? &found.cached->domain : NULL;
-        FenceCause objection = domain ? request_find_objection(request, result, domain) : FENCE_CAUSE_NONE;
+        FenceCause objection = request_find_objection(request, result, found.cached);
         if (objection != FENCE_CAUSE_NONE || request_node_is_disputed(request, result)) {
                 request_fail(request, request->dispute, objection ?: FENCE_CAUSE_DISPUTED);
                 return;
