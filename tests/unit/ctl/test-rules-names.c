@@ -64,6 +64,12 @@ Test(names, a_full_name_goes_to_all_hosts_with_the_word_of_the_file) {
         expect_commands("fence-virtctl add web " WEB2 "=node2.example.com --no-channel --all-hosts");
 }
 
+Test(names, a_domain_is_named_once) {
+        see("node2", "web1", "web2");
+        see("node2", "web1", "");
+        expect_commands("fence-virtctl add web web1=node2 web2=web2 --no-channel");
+}
+
 Test(names, a_clone_replaces_a_stopped_member) {
         stop(web2);
         see("node2", "web2-new", "web2");

@@ -89,8 +89,12 @@ static bool concerns(const Group *g, const Finding *seen) {
         return !is_paired && (find_member(g, seen->detail) || (taken && has_node(taken, seen->subject)));
 }
 
-/* "add" takes no other name for a node. */
+/* "add" takes each domain once, and only a plain name for its node. */
 static bool is_corrected(const Group *g, const Finding *seen) {
+        for (const Finding *earlier = g->f->executor.findings; earlier < seen; earlier++)
+                if (earlier->kind == PROBLEM_WRONG_NODE && streq(earlier->detail, seen->detail) &&
+                        concerns(g, earlier))
+                        return false;
         return host_map_is_plain(seen->subject) && concerns(g, seen);
 }
 
