@@ -103,6 +103,7 @@ shell_tests = {
         'request/reply-cache': [],
         'request/authorization': [],
         'policy/policy-table': ['policy-table'],
+        'policy/sightings': [],
 }
 foreach path, needed : shell_tests # they mostly wait, so six at a time
         name = 'exec-' + path.split('/')[1]
