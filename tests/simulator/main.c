@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* simulator SEED EVENTS [guests|power]: simulates one world with guests per seed, starting at SEED, until EVENTS events have run, and then
- * sites with power devices for half as many; for a quarter in a long run. After a violation, prints a trace; otherwise, statistics. */
+/* simulator SEED EVENTS [guests|power|identity]: simulates one world with guests per seed, starting at SEED, until EVENTS events have run, and then
+ * sites with power devices for half as many; for a quarter in a long run. Sites with mistaken nodes come last.
+ * After a violation, prints a trace; otherwise, statistics. */
 
+#include "identity.h"
 #include "power.h"
 #include "world.h"
 
@@ -13,6 +15,8 @@
 enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 /* A quarter of such a run would not reach every case at the sites with power devices. */
 enum { SHORT_RUN_EVENTS = 20000000 };
+/* The sites with mistaken nodes get one in so many events. */
+enum { IDENTITY_SHARE = 20 };
 
 /* Longer than an absence from the cluster and two slow starts. In larger worlds, the reports of that time would crowd out the faults. */
 #define SETTLE_USEC (130 * SEC)
@@ -141,17 +145,23 @@ static bool simulate_worlds(uint64_t seed, uint64_t n_events) {
         return true;
 }
 
-int main(int argc, char *argv[]) {
-        bool guests = argc == 3 || (argc == 4 && strcmp(argv[3], "guests") == 0),
-             power = argc == 3 || (argc == 4 && strcmp(argv[3], "power") == 0);
+static bool wants(int argc, char *argv[], const char *part) {
+        return argc == 3 || (argc == 4 && strcmp(argv[3], part) == 0);
+}
 
-        if (!guests && !power) {
-                (void) fputs("Usage: simulator SEED EVENTS [guests|power]\n", stderr);
+int main(int argc, char *argv[]) {
+        bool guests = wants(argc, argv, "guests"), power = wants(argc, argv, "power"),
+             identity = wants(argc, argv, "identity");
+
+        if (!guests && !power && !identity) {
+                (void) fputs("Usage: simulator SEED EVENTS [guests|power|identity]\n", stderr);
                 return EXIT_FAILURE;
         }
         uint64_t seed = strtoull(argv[1], NULL, 10), n_events = strtoull(argv[2], NULL, 10);
         if (guests && !simulate_worlds(seed, n_events))
                 return EXIT_FAILURE;
         uint64_t n_power_events = n_events / (n_events > SHORT_RUN_EVENTS ? 4 : 2);
-        return power && !simulate_power_sites(seed, n_power_events) ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (power && !simulate_power_sites(seed, n_power_events))
+                return EXIT_FAILURE;
+        return identity && !simulate_clusters(seed, n_events / IDENTITY_SHARE) ? EXIT_FAILURE : EXIT_SUCCESS;
 }
