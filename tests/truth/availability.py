@@ -3,6 +3,7 @@
 succeed if its timeout was long enough and the hosts that can execute it were free of faults. It may fail if, as far as the host can know,
 the guest is running elsewhere or nowhere. It may also fail where the configuration makes a proof impossible: see obstacle()."""
 
+from identity_rules import is_mistaken
 from timeline import has_left, of, overlaps
 
 NEEDED = 5        # seconds without a fault on the host that a request needs
@@ -163,6 +164,8 @@ def is_provable_by_peers(entries, run_info, request):
 
 def expected(entries, run_info):
     """Returns the requests that are expected to succeed."""
+    if run_info.get('focus') == 'identity':
+        return [request for request in of(entries, 'request') if not is_mistaken(entries, request)]
     found = []
     for request in of(entries, 'request'):
         if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request) or \

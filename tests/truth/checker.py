@@ -6,6 +6,7 @@ fenced only if its old token never appears again. Each rule yields the violating
 
 import math
 
+import identity_rules
 import power_rules
 from fence_race import both_die
 from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
@@ -149,11 +150,14 @@ RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_wi
     deaths_of_next_runs, lost_memory, runs_after_off
 PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated, lost_memory, runs_after_off, reboots_left_off
 POWER_RULES = false_fences, second_copies, false_status, *power_rules.RULES
+IDENTITY_RULES = false_fences, second_copies, false_status, *identity_rules.RULES
 
 
 def rules_for(product, focus=''):
     if focus == 'power':
         return POWER_RULES
+    if focus == 'identity':
+        return IDENTITY_RULES
     return {'ours': RULES, 'cluster': PEER_RULES, 'amqp': PEER_RULES}.get(product, EXTERNAL_RULES)
 
 

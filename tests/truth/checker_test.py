@@ -541,6 +541,16 @@ VACUOUS = {
     'a run that refuses everything': (HUNG + [request(15, 43, 'off', 1)], [NO_EVIDENCE, NO_POWER_OFF]),
 }
 
+MISTAKE = entry('mistake', 5, 20)
+IDENTITY_CASES = {
+    'a node that is fenced': ([process(0, 10.5), request(10, 11, 'off', 0)], []),
+    'a node that the administrator stops': ([process(0, 10.5), op(10, 11, 'power_off', guest='vm')], []),
+    'a node that dies for another': ([process(0, 10.5), request(10, 11, 'off', 0, guest='bob'), request(10, 11, 'status', 0)], ['wrong kills']),
+    'a monitor that fails only during a mistake': ([MISTAKE, entry('monitor', 10, 11, status=1), entry('monitor', 21, 22, status=0)], []),
+    'a monitor that misses a mistake': ([MISTAKE, entry('monitor', 10, 11, status=0)], ['wrong monitors']),
+    'a monitor that fails after the cure': ([MISTAKE, entry('monitor', 21, 22, status=1)], ['wrong monitors']),
+}
+
 
 def check(name, wanted, got):
     print(f'PASS checker: {name}' if wanted == got else f'FAIL checker: {name}: wanted {wanted}, got {got}')
@@ -557,6 +567,10 @@ def main():
         check(name, number, len(availability.expected(entries, PEER_RUN_INFO)))
     for name, (entries, rules) in POWER_CASES.items():
         check(name, rules, sorted({rule for rule, _, _ in checker.violations(entries, checker.rules_for('cluster', 'power'))}))
+    for name, (entries, rules) in IDENTITY_CASES.items():
+        check(name, rules, sorted({rule for rule, _, _ in checker.violations(entries, checker.rules_for('ours', 'identity'))}))
+    check('only a request without a mistake must succeed', [21], [found['begin'] for found in availability.expected(
+        [MISTAKE, request(10, 11, 'off', 1), request(21, 22, 'off', 1)], {'focus': 'identity'})])
     for name, (entries, lacking) in VACUOUS.items():
         check(name, lacking, power_rules.lacks(entries))
     failed = request(10, 12, 'off', 1, output='Operation failed')

@@ -13,6 +13,7 @@ from injectors import all_injectors
 from topology import Guest, Host
 from clients import Client, PairClient
 from guest_clients import GuestClients
+from mistakes import Mistakes
 from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER, PRODUCT
 from observer import Observer
 from rounds import Rounds
@@ -26,8 +27,9 @@ POWER_FIELDS = {'action': 'ACTION', 'result': 'RESULT', 'guest': 'TARGET', 'sour
 
 
 def threads_of(state, seed):
-    if FOCUS in ('power', 'starts'):
-        return [Episodes(state) if FOCUS == 'power' else Rounds(state)]
+    script = {'power': Episodes, 'starts': Rounds, 'identity': Mistakes}.get(FOCUS)
+    if script:
+        return [script(state)]
     threads = all_injectors(state) + [PairClient(state, seed)]
     return threads if FOCUS == 'pairs' else threads + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
 
@@ -87,8 +89,8 @@ def crashes(host):
 
 def main(seed, seconds, key, *guests):
     hosts = {name: Host(name) for name in HOSTS}
-    guests = [Guest.parse(text, hosts) for text in guests]
     outsider = Host(OUTSIDER) if OUTSIDER else None
+    guests = [Guest.parse(text, {**hosts, OUTSIDER: outsider}) for text in guests]
     observer = Observer([*hosts.values(), *filter(None, [outsider])], guests)
     timeline = Timeline()
     state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline, outsider)

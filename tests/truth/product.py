@@ -25,6 +25,7 @@ HOSTS = tuple(os.environ.get('SITE_HOSTS', 'a b c').split())
 DEVICE = os.environ.get('SITE_DEVICE', '')
 SPARE = os.environ.get('SITE_SPARE', '')                # a host without power that can take the node ID of the last one
 OUTSIDER = os.environ.get('SITE_OUTSIDER', '')          # a host with the shared storage that is not in the cluster
+NETWORK = os.environ.get('SITE_NETWORK', '')            # the first three numbers of the nodes' addresses
 PACKAGE_SCRIPTS = os.environ.get('PACKAGE_SCRIPTS')     # the maintainer scripts, without their suffix
 FOCUS = os.environ.get('FOCUS', '')
 EPISODES = os.environ.get('EPISODES', '').split()

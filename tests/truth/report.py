@@ -92,6 +92,8 @@ def print_requests(entries, run_info, found):
         print_outages(entries, run_info)
     if of(entries, 'round'):
         print_rounds(entries)
+    if of(entries, 'mistake'):
+        print(f'mistakes: {counts(mistake["name"] for mistake in of(entries, "mistake"))}')
     return len(expected) - len(failed), len(expected)
 
 
@@ -112,7 +114,7 @@ def main(path, text=None):
     print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. Longest observer gap: '
           f'{run_info["max_gap"]:.2f} s')
     by_node = [request for request in requests if 'by_node' in request]
-    print(f'{len(by_node)} reboots by the name of a node, {sum(availability.succeeded(request) for request in by_node)} succeeded. '
+    print(f'{len(by_node)} requests by the name of a node, {sum(availability.succeeded(request) for request in by_node)} succeeded. '
           f'{sum(map(is_interim, of(entries, "record")))} reboots were answered before their start')
     print(f'availability: {succeeded} of {expected} expected requests succeeded')
     print(f'violations: {counts(rule for rule, _, _ in found)}')

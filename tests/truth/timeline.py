@@ -24,6 +24,11 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     mistaken-kill   guest, host: our hook logs that libvirt has killed the new QEMU in place of the fenced one
     boot        host: its PID 1 exists
 
+With FOCUS=identity:
+
+    mistake     name, guest: the configuration does not lead to that node, until the cure; see mistakes.py
+    monitor     host, status, output
+
 With FOCUS=power:
 
     episode     fault, host, bmc (the faults of the BMCs), mishap (of the executors), requested, again (the host was powered off before),

@@ -186,7 +186,7 @@ class Guest:
     @classmethod
     def parse(cls, text, hosts):
         """Parses NAME=UUID=IMAGE=HOST,HOST=FORM. FORM is persistent, transient, snapshots (persistent, on a qcow2 disk), client, copied
-        (each home has a local disk, and IMAGE is a comma-separated list of them), filed (persistent, on a file server), or unrelated
-        (persistent, and in no group)."""
+        (each home has a local disk, and IMAGE is a comma-separated list of them), filed (persistent, on a file server), unrelated
+        (persistent, and in no group), or for the domains of a node (mistakes.py) original, clone and copy."""
         name, uuid, image, homes, form = text.split('=')
         return cls(name, uuid, image, [hosts[home] for home in homes.split(',')], form)
