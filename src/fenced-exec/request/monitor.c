@@ -242,12 +242,12 @@ static void check_members(RequestContext *request) {
                 monitor_succeed(request);
 }
 
-static void on_witnesses_heard(const char *objection, void *userdata) {
+static void on_witnesses_heard(const Objection *objection, void *userdata) {
         RequestContext *request = userdata;
 
         request->node_check = NULL;
         if (objection)
-                request_fail(request, objection, FENCE_CAUSE_DISPUTED);
+                request_refuse(request, objection);
         else
                 check_members(request);
 }

@@ -2,7 +2,6 @@
 
 #include "request/node-check.h"
 #include "request/listing.h"
-#include "request/witnesses.h"
 
 /* A bridge keeps an address for five minutes. Of more stopped members than this, each watch takes the next ones. */
 #define WATCH_INTERVAL_USEC (5 * USEC_PER_SEC)
@@ -49,11 +48,9 @@ static void conclude(NodeCheck *check) {
         const Sighting *s = check->request.requester ? sightings_fail_monitor(&check->dispatcher->sightings,
                                                                &testimony, clock_usec(CLOCK_REALTIME))
                                                      : NULL;
-        char reason[QUERY_ERROR_SIZE];
+        const Objection objection = s ? witnesses_explain(check->dispatcher, s) : (Objection){};
 
-        if (s)
-                (void) witnesses_explain(check->dispatcher, s, reason);
-        check->request.done(s ? reason : NULL, check->request.userdata);
+        check->request.done(s ? &objection : NULL, check->request.userdata);
         node_check_free(check);
 }
 
@@ -169,7 +166,7 @@ int node_check_new(Dispatcher *dispatcher, const NodeCheckRequest *request, Node
         return 0;
 }
 
-static void on_watched(const char *objection, void *userdata) {
+static void on_watched(const Objection *objection, void *userdata) {
         ((Dispatcher *) userdata)->watch.check = NULL;
 }
 

@@ -7,7 +7,7 @@
  *   2. RESOLVE for the stopped domains that matter
  *   3. with peers, one more that carries the sightings to them */
 
-#include "request/pipeline.h"
+#include "request/witnesses.h"
 
 typedef struct NodeCheckRequest {
         const Requester *requester;
@@ -17,7 +17,7 @@ typedef struct NodeCheckRequest {
         uint64_t deadline_usec;
         Trace trace;
         /* objection: why the monitor must fail, or NULL. The check is freed when this returns */
-        void (*done)(const char *objection, void *userdata);
+        void (*done)(const Objection *objection, void *userdata);
         void *userdata;
 } NodeCheckRequest;
 

@@ -5,7 +5,6 @@
 #include "basic/names.h"
 #include "request/listing.h"
 #include "request/node-disputes.h"
-#include "request/witnesses.h"
 #include "state/directories.h"
 
 static NodeNames current_names(const RequestContext *request) {
@@ -97,12 +96,12 @@ bool request_node_is_found(
         return !found->cached || is_node(&names, node, &found->cached->domain, ret_reason);
 }
 
-FenceCause request_find_objection(
-        RequestContext *request, const QueryResult *result, const CachedLocation *known) {
+Objection request_find_objection(
+        const RequestContext *request, const QueryResult *result, const CachedLocation *known) {
         Dispatcher *dispatcher = request->dispatcher;
 
         if (!result->domain && !known)
-                return FENCE_CAUSE_NONE;
+                return (Objection){};
         /* The state in the cache is old. */
         const Lookup domain = result->domain ? *result->domain
                                              : lookup_of_domain(known->domain.name, known->domain.uuid,
@@ -116,14 +115,17 @@ FenceCause request_find_objection(
         Reason reason;
 
         if (s)
-                return witnesses_explain(dispatcher, s, request->dispute);
+                return witnesses_explain(dispatcher, s);
         if (request->node.is_target || !request->node.name[0])
-                return FENCE_CAUSE_NONE;
+                return (Objection){};
         const NodeNames names = current_names(request);
         if (!node_is_other_member(&names, request->node.name, &target.domain, &reason))
-                return FENCE_CAUSE_NONE;
-        ellipsize(request->dispute, sizeof(request->dispute),
-                "according to Nodes=, %s. Correct pcmk_host_map or plug= of the fence device, or the pair with fence-virtctl add",
-                reason.text);
-        return FENCE_CAUSE_WRONG_NODE;
+                return (Objection){};
+        Objection o = {
+                FENCE_CAUSE_WRONG_NODE,
+                .advice =
+                        "Correct pcmk_host_map or plug= of the fence device, or the pair with fence-virtctl add"
+        };
+        ellipsize(o.text, sizeof(o.text), "according to Nodes=, %s", reason.text);
+        return o;
 }

@@ -19,10 +19,10 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
 bool request_node_is_found(
         const RequestContext *request, const Policy *policy, const LookupResult *found, Reason *ret_reason);
 
-/* For an authorized request: whether Nodes= or a witness says that the domain is not what the requester means. Sets `dispute` then.
- * known: the domain that had this name last, or NULL. FENCE_CAUSE_NONE if nothing objects. */
-FenceCause request_find_objection(
-        RequestContext *request, const QueryResult *result, const CachedLocation *known);
+/* For an authorized request: whether Nodes= or a witness says that the domain is not what the requester means. 
+ * known: the domain that had this name last, or NULL. */
+Objection request_find_objection(
+        const RequestContext *request, const QueryResult *result, const CachedLocation *known);
 
 /* For a lookup with the request's claim: records what the peers have said. If one disputes it, or did so and has not
  * answered now, this sets `dispute` and returns true. */

@@ -458,9 +458,13 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_deny_delayed(request, &reason, is_known);
                 return;
         }
-        FenceCause objection = request_find_objection(request, result, found.cached);
-        if (objection != FENCE_CAUSE_NONE || request_node_is_disputed(request, result)) {
-                request_fail(request, request->dispute, objection ?: FENCE_CAUSE_DISPUTED);
+        const Objection objection = request_find_objection(request, result, found.cached);
+        if (objection.cause != FENCE_CAUSE_NONE) {
+                request_refuse(request, &objection);
+                return;
+        }
+        if (request_node_is_disputed(request, result)) {
+                request_fail(request, request->dispute, FENCE_CAUSE_DISPUTED);
                 return;
         }
         if (result->domain) {

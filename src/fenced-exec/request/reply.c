@@ -232,6 +232,14 @@ void request_fail(RequestContext *request, const char *reason, FenceCause cause)
         request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
+void request_refuse(RequestContext *request, const Objection *objection) {
+        char reason[sizeof(objection->text) + 128];
+
+        (void) snprintf(reason, sizeof(reason), "%s. %s", objection->text, objection->advice);
+        record_failure(request, objection->cause, reason, objection->text);
+        request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
+}
+
 /* Otherwise the history would not say why a guest that has died with its host was "already" off. */
 static void record_absence(const RequestContext *request, WorkerEvent event) {
         for (size_t i = 0; i < request->backends->n; i++) {

@@ -5,6 +5,7 @@
 
 #include "backends/absence.h"
 #include "request/pipeline.h"
+#include "request/witnesses.h"
 
 /* What a request waits for. The callback continues it with the next step of decision.h. */
 typedef enum RequestState {
@@ -32,7 +33,7 @@ struct RequestContext {
         FenceRequest fence;
         RequestedNode node;
         NodeClaim claim; /* once the node is translated */
-        char dispute[QUERY_ERROR_SIZE]; /* why a peer or a witness rejects it, or "" */
+        char dispute[QUERY_ERROR_SIZE]; /* why a peer rejects it, or "" */
         Policy *initial_policy; /* at the time of the request */
         RequestDone done;
         OperationReady ready; /* NULL: needs no grant */
@@ -85,6 +86,7 @@ void request_reply(RequestContext *request, Reply reply);
 void request_reply_with(RequestContext *request, RequestResult *result);
 /* These also write the audit record. */
 void request_fail(RequestContext *request, const char *reason, FenceCause cause);
+void request_refuse(RequestContext *request, const Objection *objection);
 
 void request_reply_off(RequestContext *request);
 void request_reply_status(RequestContext *request, const QueryResult *result, const char *allowed_by);

@@ -108,17 +108,16 @@ void witnesses_review_policy(Dispatcher *dispatcher) {
         sightings_store_save(&dispatcher->sightings_store);
 }
 
-FenceCause witnesses_explain(
-        const Dispatcher *dispatcher, const Sighting *s, char ret[static QUERY_ERROR_SIZE]) {
-        bool is_fault_of_host =
-                s->kind == SIGHTING_ELSEWHERE ||
-                sighting_contradicts(s, dispatcher->rules.policy, clock_usec(CLOCK_REALTIME));
+Objection witnesses_explain(const Dispatcher *dispatcher, const Sighting *s) {
+        Objection o = { FENCE_CAUSE_DISPUTED, .advice = "For the cure, run: fence-virtctl" };
         char text[SIGHTING_TEXT_SIZE];
 
+        if (s->kind != SIGHTING_ELSEWHERE &&
+                !sighting_contradicts(s, dispatcher->rules.policy, clock_usec(CLOCK_REALTIME)))
+                o = (Objection){ FENCE_CAUSE_WRONG_NODE,
+                        .advice = "Correct pcmk_host_map or plug= of the fence device" };
         sighting_describe(s, text);
-        (void) snprintf(ret, QUERY_ERROR_SIZE, "%s%s. %s", text,
-                s->kind == SIGHTING_ELSEWHERE ? ", so its guest runs elsewhere" : "",
-                is_fault_of_host ? "For the cure, run: fence-virtctl"
-                                 : "Correct pcmk_host_map or plug= of the fence device");
-        return is_fault_of_host ? FENCE_CAUSE_DISPUTED : FENCE_CAUSE_WRONG_NODE;
+        (void) snprintf(o.text, sizeof(o.text), "%s%s", text,
+                s->kind == SIGHTING_ELSEWHERE ? ", so its guest runs elsewhere" : "");
+        return o;
 }

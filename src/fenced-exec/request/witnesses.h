@@ -24,6 +24,11 @@ void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sig
 void witnesses_review_list(Dispatcher *dispatcher, const WorkerRecord *domains, size_t n, bool is_complete);
 void witnesses_review_policy(Dispatcher *dispatcher);
 
-/* The reason of a request that the sighting forbids, with the way out. */
-FenceCause witnesses_explain(
-        const Dispatcher *dispatcher, const Sighting *s, char ret[static QUERY_ERROR_SIZE]);
+/* Why a request fails. */
+typedef struct Objection {
+        FenceCause cause; /* FENCE_CAUSE_NONE: there is none */
+        char text[QUERY_ERROR_SIZE];
+        const char *advice;
+} Objection;
+
+Objection witnesses_explain(const Dispatcher *dispatcher, const Sighting *s);
