@@ -75,7 +75,7 @@ static GuestCluster *cluster_new(uint64_t seed, uint64_t *tallies) {
 
         c->tallies = tallies;
         c->n_servers = random_percent(e, 50) ? 1 : (unsigned) random_between(e, 2, SERVERS_MAX);
-        c->lan = random_percent(e, 40) ? LAN_BRIDGED : (Lan) random_below(e, _LAN_MAX);
+        c->lan = random_percent(e, 40) ? LAN_BRIDGED : (Lan) random_below(e, N_LANS);
         c->by_names = random_percent(e, 70);
         c->has_reports = c->by_names || random_percent(e, 70);
         c->has_channels = random_percent(e, 50);
@@ -121,12 +121,12 @@ static void print_trace(const GuestCluster *c) {
 
 /* Returns false if something has never happened. */
 static bool print_tallies(const uint64_t *tallies) {
-        static const char *const names[_TALLY_MAX] = { "monitors", "failed", "overtaken by a change",
+        static const char *const names[N_TALLIES] = { "monitors", "failed", "overtaken by a change",
                 "right fences", "of those after a cure", "refused for exchanged names", "for a clone",
                 "for an old copy", "seen by the bridge", "wrong fences without evidence" };
         bool is_complete = true;
 
-        for (size_t i = 0; i < _TALLY_MAX; i++) {
+        for (size_t i = 0; i < N_TALLIES; i++) {
                 (void) printf("%s %s %" PRIu64, i == 0 ? "Identity:" : ",", names[i], tallies[i]);
                 is_complete = is_complete && tallies[i] > 0;
         }
@@ -135,7 +135,7 @@ static bool print_tallies(const uint64_t *tallies) {
 }
 
 bool simulate_clusters(uint64_t seed, uint64_t n_events) {
-        uint64_t tallies[_TALLY_MAX] = {}, done = 0;
+        uint64_t tallies[N_TALLIES] = {}, done = 0;
 
         for (; done < n_events; seed++) {
                 _cleanup_(cluster_freep) GuestCluster *c = cluster_new(seed, tallies);

@@ -14,7 +14,7 @@ typedef enum Lan {
         LAN_NO_PINGS, /* the guests drop them */
         LAN_PROXY, /* a router that is a domain answers ARP for the first node, even if that is dead */
         LAN_ROUTED, /* an agent can report only its own node */
-        _LAN_MAX,
+        N_LANS,
 } Lan;
 
 typedef enum Mistake {
@@ -86,7 +86,7 @@ typedef enum Tally {
         TALLY_OLD_COPIES,
         TALLY_BY_BRIDGE,
         TALLY_UNSEEN,
-        _TALLY_MAX,
+        N_TALLIES,
 } Tally;
 
 typedef struct ClusterLine {

@@ -14,11 +14,11 @@ static const uint8_t seqno[4] = { 1, 2, 3, 0xab };
 static NodeReport largest_report(void) {
         NodeReport report = { NODE_REPORT_NODES_MAX };
 
-        for (uint8_t i = 0; i < NODE_REPORT_NODES_MAX; i++) {
+        for (int i = 0; i < NODE_REPORT_NODES_MAX; i++) {
                 ReportedNode *node = &report.nodes[i];
 
                 *node = (ReportedNode){ i == 0 ? NODE_SIGN_SELF : NODE_SIGN_DIRECT,
-                        { { 0xfe, 0x54, 0, 0xff, 0x0a, i } } };
+                        { { 0xfe, 0x54, 0, 0xff, 0x0a, (uint8_t) i } } };
                 (void) snprintf(node->name, sizeof(node->name), "%0*d", EXTENSION_NODE_MAX, i);
         }
         return report;
