@@ -94,8 +94,8 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 
 - act on, list, or learn the names of domains outside its groups, except by the timing of a slow lookup.
 - fence a domain listed in _Never=_.
-- block the fence of another domain by a report. But a machine on the cluster's link that takes the IP address of a stopped node, or on
-  another host its MAC address, looks like a copy of that guest, and blocks its fence. The _clean-traffic_ filter prevents that for guests.
+- block the fence of another domain by a report. But a machine on the cluster's link can pose as a copy of a stopped guest, and so block its fence. From
+  another host, that takes the guest's MAC address. On the same host it takes its IP address too, or that alone until corosync has noticed the loss. The _clean-traffic_ filter prevents that for guests.
 - obtain the rights of a neighbour's domain, which apply only while every port is filtered.
 
 # GUEST ON A CHANNEL

@@ -197,36 +197,15 @@ bool hosts_find(const char *text, const char *name, int family, Address *ret) {
         return false;
 }
 
-char *cluster_read_hosts(void) {
-        char *hosts = NULL;
-
-        (void) read_file_alloc(AT_FDCWD, "/etc/hosts", HOSTS_SIZE_MAX, &hosts);
-        return hosts;
-}
-
-bool cluster_find_address(
-        const char *name, const char *hosts, int family, uint64_t deadline_usec, Address *ret) {
-        Address found[RESOLVE_ADDRESSES_MAX];
-
-        if (address_parse(name, ret) || hosts_find(hosts, name, family, ret))
-                return true;
-        int n = name[0] ? address_resolve(name, RESOLVE_WITHOUT_NSS, deadline_usec, found, ELEMENTSOF(found))
-                        : 0;
-        for (int i = 0; i < n; i++)
-                if (found[i].any.sa_family == family) {
-                        *ret = found[i];
-                        return true;
-                }
-        return false;
-}
-
 /* 0 unless this node has that address on the link with this number. */
 static size_t find_peers(const Nodes *nodes, size_t number, const char *hosts, const Address *own,
         Address ret[static PEERS_MAX]) {
         size_t n = 0;
 
         for (const Node *node = nodes->list; node < nodes->list + nodes->n; node++) {
-                if (!cluster_find_address(node->addresses[number], hosts, own->any.sa_family, 0, &ret[n]))
+                const char *name = node->addresses[number];
+
+                if (!address_parse(name, &ret[n]) && !hosts_find(hosts, name, own->any.sa_family, &ret[n]))
                         return 0;
                 address_set_port(&ret[n], address_port(own));
                 n += !address_equal(&ret[n], own);
@@ -235,12 +214,13 @@ static size_t find_peers(const Nodes *nodes, size_t number, const char *hosts, c
 }
 
 size_t cluster_link_peers(const ClusterLink *link, Address ret[static PEERS_MAX]) {
-        _cleanup_free_ char *hosts = cluster_read_hosts();
+        _cleanup_free_ char *hosts = NULL;
         Nodes nodes = {};
         size_t n = 0;
 
         if (nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
                 return 0;
+        (void) read_file_alloc(AT_FDCWD, "/etc/hosts", HOSTS_SIZE_MAX, &hosts);
         for (size_t number = 0; number < NODE_LINKS_MAX && n == 0; number++)
                 n = find_peers(&nodes, number, hosts ?: "", &link->address, ret);
         return n;

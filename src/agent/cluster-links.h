@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds the addresses that this node's corosync uses, and those of the other nodes, without another program. */
+/* Finds the addresses that this node's corosync uses, and those of the other nodes, without a name server or another program. */
 
 #include "isolation.h"
 
 #include <ifaddrs.h>
-
-DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
 bool cluster_is_running(void);
 
@@ -19,12 +17,6 @@ void cluster_links_read(NetworkFacts *facts, const struct ifaddrs *interfaces);
  * have numbers, or names from /etc/hosts. */
 enum { PEERS_MAX = 32 };
 size_t cluster_link_peers(const ClusterLink *link, Address ret[static PEERS_MAX]);
-
-/* The text of /etc/hosts, which the caller frees, or NULL. */
-char *cluster_read_hosts(void);
-/* For an address of corosync.conf. A name that this text lacks is looked up by DNS, until the deadline. */
-bool cluster_find_address(
-        const char *name, const char *hosts, int family, uint64_t deadline_usec, Address *ret);
 
 /* For a line of /proc/net/udp or udp6. False if it has no socket. */
 bool udp_socket_parse(const char *line, Address *ret_address, unsigned long *ret_inode);

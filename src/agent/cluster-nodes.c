@@ -4,19 +4,18 @@
 #include "basic/child.h"
 #include "basic/echo.h"
 #include "basic/log.h"
+#include "basic/subprocess.h"
 #include "basic/wait.h"
-#include "cluster-links.h"
-#include "conf/corosync-conf.h"
+#include "cluster-map.h"
 
 #include <assert.h>
-#include <netpacket/packet.h>
 #include <poll.h>
 
 /* A neighbor answers within a millisecond, so only a node that is down or drops pings costs the whole time. */
-#define RESOLVE_USEC (300 * USEC_PER_MSEC)
-#define RESEND_USEC  (100 * USEC_PER_MSEC)
-#define ANSWER_USEC  (3 * RESEND_USEC)
-#define REPORT_USEC  (2 * USEC_PER_SEC)
+#define RESEND_USEC (100 * USEC_PER_MSEC)
+#define ANSWER_USEC (3 * RESEND_USEC)
+#define MAP_USEC    (2 * USEC_PER_SEC)
+#define REPORT_USEC (MAP_USEC + USEC_PER_SEC)
 
 enum { PACKETS_MAX = 256 /* read at a time, so that a flood cannot hold the agent */ };
 
@@ -24,10 +23,9 @@ static_assert((int) NODES_MAX <= (int) NODE_REPORT_NODES_MAX && sizeof(NodeRepor
         "the largest cluster fits");
 
 typedef struct Probe {
-        const Node *node;
-        Address address;
+        const ClusterNode *node;
         Route route; /* is_neighbor: it is asked */
-        bool is_self, has_mac, is_direct;
+        bool has_mac, is_direct;
         struct ether_addr mac;
 } Probe;
 
@@ -39,44 +37,6 @@ typedef struct Probes {
 #define FOR_EACH_PROBE(p, probes) \
         for (Probe * (p) = (probes)->list; (p) < (probes)->list + (probes)->n; (p)++)
 
-/* The first link of corosync.conf that works here. NULL if there is none. */
-static const ClusterLink *find_own_link(
-        const NetworkFacts *f, const Nodes *nodes, const char *hosts, uint64_t deadline_usec, Probes *ret) {
-        for (size_t number = 0; number < NODE_LINKS_MAX; number++)
-                for (const ClusterLink *link = f->links; link < f->links + f->n_links; link++) {
-                        bool has_self = false;
-
-                        ret->n = 0;
-                        for (size_t i = 0; i < nodes->n && link->fault == LINK_NO_FAULT; i++) {
-                                Probe *p = &ret->list[ret->n];
-
-                                *p = (Probe){ &nodes->list[i] };
-                                if (!cluster_find_address(p->node->addresses[number], hosts,
-                                            link->address.any.sa_family, deadline_usec, &p->address))
-                                        continue;
-                                p->is_self = address_equal(&p->address, &link->address);
-                                has_self = has_self || p->is_self;
-                                ret->n++;
-                        }
-                        if (has_self)
-                                return link;
-                }
-        return NULL;
-}
-
-static struct ether_addr find_own_mac(const ClusterLink *link, const struct ifaddrs *all) {
-        struct ether_addr mac = {};
-
-        for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
-                const struct sockaddr_ll *card = (const void *) i->ifa_addr;
-
-                if (card && card->sll_family == AF_PACKET && card->sll_halen == ETH_ALEN &&
-                        streq(i->ifa_name, link->interface))
-                        memcpy(&mac, card->sll_addr, sizeof(mac));
-        }
-        return mac;
-}
-
 static bool is_awaited(const Probe *p) {
         return p->route.is_neighbor && !(p->has_mac && p->is_direct);
 }
@@ -85,15 +45,15 @@ static bool is_awaited(const Probe *p) {
 static void send_probes(Probes *probes, const EchoSockets *sockets) {
         FOR_EACH_PROBE(p, probes) {
                 if (is_awaited(p) && !p->has_mac)
-                        (void) echo_send(sockets, &p->address, &p->route);
+                        (void) echo_send(sockets, &p->node->address, &p->route);
                 if (is_awaited(p) && !p->is_direct)
-                        (void) echo_send(sockets, &p->address, &(Route){});
+                        (void) echo_send(sockets, &p->node->address, &(Route){});
         }
 }
 
 static void take_echo(Probes *probes, const Echo *echo) {
         FOR_EACH_PROBE(p, probes) {
-                if (!is_awaited(p) || !address_equal(&p->address, &echo->from))
+                if (!is_awaited(p) || !address_equal(&p->node->address, &echo->from))
                         continue;
                 p->is_direct = p->is_direct || !echo->has_mac;
                 if (echo->has_mac && !TAKE(p->has_mac, true))
@@ -130,19 +90,14 @@ static void ask_neighbors(Probes *probes) {
         EchoSockets sockets;
 
         FOR_EACH_PROBE(p, probes)
-        if (!p->is_self)
-                (void) address_find_route(&p->address, &p->route);
+        if (!p->node->is_self && p->node->address.any.sa_family != AF_UNSPEC)
+                (void) address_find_route(&p->node->address, &p->route);
         if (echo_open(&sockets) < 0 || echo_stay_on_link(&sockets) < 0)
                 return;
         while (!have_all_answered(probes) && now_monotonic() < end_usec) {
                 send_probes(probes, &sockets);
                 await_answers(probes, &sockets, now_monotonic() + RESEND_USEC);
         }
-}
-
-/* Without name:, Pacemaker takes the first address if that is a name, and otherwise asks the node itself. */
-static bool has_known_name(const Node *node) {
-        return node_report_takes_name(node->name) && !address_parse(node->name, &(Address){});
 }
 
 /* One machine is not two nodes: it is a proxy, or the host of containers. */
@@ -153,48 +108,48 @@ static bool shares_mac(const Probe *probe, Probes *probes) {
         return false;
 }
 
+/* That of the interface on which it reaches the other nodes. */
+static void find_own_mac(Probes *probes) {
+        FOR_EACH_PROBE(self, probes)
+        FOR_EACH_PROBE(p, probes)
+        if (self->node->is_self && p->route.is_neighbor && !TAKE(self->has_mac, true))
+                self->mac = p->route.own_mac;
+}
+
+/* Any machine may have taken the address of a node that is down. */
+static NodeSign sign_of(const Probe *p) {
+        if (p->node->is_self)
+                return NODE_SIGN_SELF;
+        return p->is_direct && p->node->has_joined ? NODE_SIGN_DIRECT : NODE_SIGN_NEIGHBOR;
+}
+
 static void fill_report(Probes *probes, NodeReport *report) {
         FOR_EACH_PROBE(p, probes) {
-                if (!p->has_mac || !has_known_name(p->node) || (!p->is_self && shares_mac(p, probes)))
+                if (!node_report_takes_name(p->node->name) ||
+                        !(p->node->is_self || (p->has_mac && !shares_mac(p, probes))))
                         continue;
                 ReportedNode *node = &report->nodes[report->n++];
-                *node = (ReportedNode){ p->is_self     ? NODE_SIGN_SELF
-                                        : p->is_direct ? NODE_SIGN_DIRECT
-                                                       : NODE_SIGN_NEIGHBOR,
-                        p->mac };
+                *node = (ReportedNode){ sign_of(p), p->mac };
                 COPY_STRING(node->name, p->node->name);
         }
 }
 
 static void gather(const void *userdata, size_t index, void *result) {
-        _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
-        _cleanup_free_ char *hosts = cluster_read_hosts();
-        NetworkFacts f = {};
+        _cleanup_(subprocess_done) Subprocess cmap = { "corosync-cmapctl",
+                .deadline_usec = now_monotonic() + MAP_USEC, .watch = -1 };
         Probes probes = {};
-        Nodes nodes = {};
 
-        if (getifaddrs(&interfaces) < 0 || nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
+        if (subprocess_run(&cmap) != 0)
                 return;
-        cluster_links_read(&f, interfaces);
-        const ClusterLink *link =
-                find_own_link(&f, &nodes, hosts ?: "", now_monotonic() + RESOLVE_USEC, &probes);
-        if (!link)
+        const ClusterMap map = cluster_map_parse(cmap.output);
+        /* Debian's default configuration has one node, called node1. */
+        if (map.n < 2)
                 return;
-        FOR_EACH_PROBE(p, &probes)
-        if (p->is_self) {
-                p->mac = find_own_mac(link, interfaces);
-                p->has_mac = true;
-        }
+        for (; probes.n < map.n; probes.n++)
+                probes.list[probes.n].node = &map.nodes[probes.n];
         ask_neighbors(&probes);
+        find_own_mac(&probes);
         fill_report(&probes, result);
-}
-
-/* Debian's default configuration has one node, called node1. */
-bool cluster_has_nodes(void) {
-        Nodes nodes = {};
-
-        return cluster_is_running() && nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 &&
-               nodes.n > 1;
 }
 
 /* In a child, so that no fault of this check can cost the monitor. */

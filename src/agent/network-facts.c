@@ -21,6 +21,8 @@
 
 enum { DISCARD_PORT = 9, PACKETS_MAX = 64 /* read at a time, so that a flood cannot hold the agent */ };
 
+DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
+
 static_assert(sizeof(NetworkFacts) <= CHILD_RESULT_MAX, "the facts come from a child");
 
 static bool read_address(RtnetlinkBytes attributes, uint16_t type, int family, Address *ret) {

@@ -2,6 +2,7 @@
 
 #include "retry.h"
 #include "basic/log.h"
+#include "cluster-links.h"
 #include "cluster-nodes.h"
 #include "io.h"
 
@@ -107,7 +108,10 @@ static void report_nodes(const Transport *t, const RequestSpec *monitor) {
         Extension part = request_refer(monitor, EXTENSION_REPORT);
         char text[NODE_REPORT_SIZE];
 
-        if (!cluster_has_nodes() || !send_extension(t, monitor, &part, reply_deadline))
+        /* A monitor that is typed by hand must not pass for that of a device with a map. */
+        if (!monitor->options->is_from_input && !monitor->options->node_names)
+                return;
+        if (!cluster_is_running() || !send_extension(t, monitor, &part, reply_deadline))
                 return;
         const NodeReport report = cluster_nodes_report();
         node_report_format(&report, text);

@@ -16,7 +16,8 @@ enum {
 /* The values are the letters on the wire. */
 typedef enum NodeSign {
         NODE_SIGN_NEIGHBOR = 'n', /* ARP or neighbor discovery was answered, perhaps by a proxy */
-        NODE_SIGN_DIRECT = 'd', /* and a ping that no router would have forwarded */
+        NODE_SIGN_DIRECT =
+                'd', /* and a ping that no router would have forwarded, and the node is in the cluster */
         NODE_SIGN_SELF = 's', /* it is the agent's own node */
 } NodeSign;
 

@@ -7,6 +7,7 @@ agent_tests = {
         'reply-parser': [agent_dep, vectors_dep],
         'retry': [agent_host_dep],
         'callback': [agent_host_dep],
+        'cluster-map': [agent_dep],
         'handshake': [agent_host_dep, vectors_dep],
         'handshake-fx2': [agent_host_dep, vectors_dep],
         'datagram': [agent_host_dep],

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "cluster-map.h"
+
+/* A line is "KEY (TYPE) = VALUE". Returns the value, or NULL, and leaves the key in the line. */
+static char *split_line(char *line) {
+        char *value = strstr(line, ") = ");
+
+        line[strcspn(line, " ")] = '\0';
+        return value ? value + strlen(") = ") : NULL;
+}
+
+/* For a key that is PREFIX, a number, a dot and a field. Returns that field, or "". */
+static const char *split_key(const char *key, const char *prefix, unsigned long *ret_number) {
+        char *end;
+
+        if (!starts_with(key, prefix))
+                return "";
+        *ret_number = strtoul(key + strlen(prefix), &end, 10);
+        return *end == '.' ? end + 1 : "";
+}
+
+static void set_name(ClusterNode *node, const char *name) {
+        if (strlen(name) < sizeof(node->name))
+                COPY_STRING(node->name, name);
+}
+
+/* Without a name, Pacemaker takes the first address, unless that is numeric. */
+static void take_listed(ClusterMap *map, const char *key, const char *value) {
+        unsigned long position = NODES_MAX;
+        const char *field = split_key(key, "nodelist.node.", &position);
+
+        if (streq(key, "nodelist.local_node_pos") && strtoul(value, NULL, 10) < NODES_MAX)
+                map->nodes[strtoul(value, NULL, 10)].is_self = true;
+        if (position >= NODES_MAX)
+                return;
+        ClusterNode *node = &map->nodes[position];
+        if (position >= map->n)
+                map->n = position + 1;
+        if (streq(field, "nodeid"))
+                node->id = (uint32_t) strtoul(value, NULL, 10);
+        else if (streq(field, "name") ||
+                 (streq(field, "ring0_addr") && !address_parse(value, &node->address) && !node->name[0]))
+                set_name(node, value);
+}
+
+/* The addresses are "r(0) ip(10.0.0.1) r(1) ip(10.0.1.1) ". corosync 2 has the longer prefix. */
+static void take_member(ClusterMap *map, const char *key, char *value) {
+        unsigned long id = 0;
+        const char *field = split_key(key, "runtime.members.", &id);
+
+        if (!field[0])
+                field = split_key(key, "runtime.totem.pg.mrp.srp.members.", &id);
+        for (ClusterNode *node = map->nodes; id != 0 && node < map->nodes + map->n; node++) {
+                char *number = strstr(value, "ip(");
+
+                if (node->id != id)
+                        continue;
+                if (streq(field, "status"))
+                        node->has_joined = streq(value, "joined");
+                if (!streq(field, "ip") || !number || node->address.any.sa_family != AF_UNSPEC)
+                        continue;
+                number += strlen("ip(");
+                (void) address_parse(strsep(&number, ")"), &node->address);
+        }
+}
+
+ClusterMap cluster_map_parse(char *text) {
+        ClusterMap map = {};
+
+        for (char *line; (line = strsep(&text, "\n"));) {
+                char *value = split_line(line);
+
+                if (!value)
+                        continue;
+                take_listed(&map, line, value);
+                take_member(&map, line, value);
+        }
+        return map;
+}

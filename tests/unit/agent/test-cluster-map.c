@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+
+#include "cluster-map.h"
+
+Test(cluster_map, a_node_has_the_name_of_pacemaker_and_the_address_of_corosync) {
+        char text[] = "nodelist.local_node_pos (u32) = 1\n"
+                      "nodelist.node.0.name (str) = node1\n"
+                      "nodelist.node.0.nodeid (u32) = 7\n"
+                      "nodelist.node.0.ring0_addr (str) = node1-private\n"
+                      "nodelist.node.1.nodeid (u32) = 2\n"
+                      "nodelist.node.1.ring0_addr (str) = node2.example.com\n"
+                      "nodelist.node.2.nodeid (u32) = 3\n"
+                      "nodelist.node.2.ring0_addr (str) = fd00::3\n"
+                      "runtime.members.3.status (str) = left\n"
+                      "runtime.members.7.ip (str) = r(0) ip(10.0.0.1) r(1) ip(10.0.1.1) \n"
+                      "runtime.members.7.status (str) = joined\n";
+        const ClusterMap map = cluster_map_parse(text);
+
+        cr_assert_eq(map.n, 3);
+        cr_expect_str_eq(map.nodes[0].name, "node1");
+        cr_expect_str_eq(address_format(&map.nodes[0].address).text, "10.0.0.1");
+        cr_expect(map.nodes[0].has_joined && !map.nodes[0].is_self);
+        cr_expect_str_eq(map.nodes[1].name, "node2.example.com");
+        cr_expect(map.nodes[1].is_self && map.nodes[1].address.any.sa_family == AF_UNSPEC);
+        cr_expect_str_empty(map.nodes[2].name);
+        cr_expect_str_eq(address_format(&map.nodes[2].address).text, "fd00::3");
+        cr_expect_not(map.nodes[2].has_joined);
+}
+
+Test(cluster_map, the_members_of_corosync_2_are_read) {
+        char text[] = "nodelist.node.0.nodeid (u32) = 1\n"
+                      "runtime.totem.pg.mrp.srp.members.1.status (str) = joined\n";
+
+        cr_expect(cluster_map_parse(text).nodes[0].has_joined);
+}
+
+Test(cluster_map, nodes_beyond_the_limit_are_left_out) {
+        char text[] = "nodelist.local_node_pos (u32) = 32\nnodelist.node.32.name (str) = a\nno line\n";
+
+        cr_expect_eq(cluster_map_parse(text).n, 0);
+}
