@@ -86,6 +86,8 @@ FINDS(the_device_has_no_map, PROBLEM_LAST_FENCE_FAILED, FAILS, "node1:web1;node2
         see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, "node2"))
 FINDS(the_map_has_an_old_uuid, PROBLEM_LAST_FENCE_FAILED, FAILS, "pcs stonith update",
         see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_DOMAIN, WEB3))
+FINDS_NOTHING(another_node_has_used_the_corrected_map, give_pairs(); fence(web2, web1);
+              see(REQUEST_SERVED, FENCE_CAUSE_WRONG_NODE, "web2"))
 FINDS(the_map_contradicts_the_pairs, PROBLEM_LAST_FENCE_FAILED, FAILS,
         "run: pcs stonith update fence-web pcmk_host_map=\"node1:web1;node2:web2\"", give_pairs();
         see(REQUEST_SERVED, FENCE_CAUSE_WRONG_NODE, "web2"))

@@ -220,6 +220,10 @@ static bool was_followed_by_fence(const HostFacts *f, const SeenRequest *request
                         continue;
                 if (have_same_requester(later, request) && later->end_usec >= request->end_usec)
                         return true;
+                /* Pacemaker has let each node try the same device. */
+                if (request->cause == FENCE_CAUSE_WRONG_NODE && later->end_usec >= request->end_usec &&
+                        streq(find_group(f, later), find_group(f, request)))
+                        return true;
                 if (*later->target_uuid &&
                         (uuid_equal(later->target_uuid, target_uuid) ||
                                 (is_attempt && uuid_equal(later->target_uuid, request->uuid))))
