@@ -353,7 +353,7 @@ _shared-storage.md_ says which kinds of storage have been tested.
 
 A cluster asks for a node, and the host ends a domain. Two witnesses check that they are the same:
 
-- At each _monitor_, our agent tells the host its own node name, and the MAC address of each other node of _corosync.conf_ that answers on its
+- At each _monitor_, our agent tells the host its own node name, and the MAC address of each other node of the running corosync that answers on its
   first link. The host knows which running domain, here or on a connected host, has that address.
 - A host without peers looks for the MAC addresses of a stopped member in the forwarding table of its Linux bridge. It does so for each request,
   for *fence-virtctl status*, and after a _monitor_ of any agent.
@@ -366,7 +366,7 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 :< *The objection ends when*
 |  node2 is another domain than _Nodes=_ says
 :  exchanged, misspelt or short names; a clone has replaced the domain
-:  the pair is corrected, or a monitor shows that it is right
+:  the pair is corrected, a monitor shows that it is right, or either domain is undefined
 |  node2 answers, or the MAC address of web2 is in use, more than two seconds after web2 has stopped
 :  web2 was copied to a host that is not connected
 :  web2 runs here or on a connected host, or is undefined
@@ -383,7 +383,7 @@ Without evidence, a fence proceeds. The witnesses do not see:
 - a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
 - the other nodes behind a router or proxy ARP. The agent then reports only its own node, which is the one that runs the monitor;
 - a MAC address that libvirt does not know, as that of a bridge inside the guest, or of a ninth interface. The agent still reports that the node is alive;
-- a clone that is no member, or is on an unknown host, if it has a new MAC address and drops pings;
+- a clone that is no member, or is on an unknown host, if it has a new MAC address, and drops pings or has not joined the cluster;
 - a copy that runs while the old domain runs too;
 - with the distribution's agent, a raw key over multicast, or a host of release 0.8.0: anything that the bridge does not see;
 - on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host or with a new MAC address;

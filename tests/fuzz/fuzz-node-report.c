@@ -58,7 +58,7 @@ static void monitor(const Policy *policy, uint8_t flags, const NodeReport *repor
         }
         const Testimony t = { policy, &requester, flags & BY_NAMES, report, NOW_USEC, domains, stops,
                 N_DOMAINS };
-        sightings_review_list(all, domains, N_DOMAINS, true, NOW_USEC);
+        sightings_review_list(all, policy, domains, N_DOMAINS, true, NOW_USEC);
         check(testimony_judge(&t, &found) == 0 && found.n <= 2 * report->n);
         for (size_t i = 0; i < found.n; i++) {
                 check(sighting_is_valid(&found.list[i]) && is_of_member(&found.list[i]));

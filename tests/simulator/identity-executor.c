@@ -160,8 +160,8 @@ static void list(GuestCluster *c, Monitor *monitor) {
                         d->macs[0] = (struct ether_addr){};
                 monitor->stops[vm->number] = (DomainStop){};
         }
-        sightings_review_list(
-                &s->sightings, monitor->domains, c->n_vms, servers_are_connected(c), cluster_now(c));
+        sightings_review_list(&s->sightings, c->policy, monitor->domains, c->n_vms, servers_are_connected(c),
+                cluster_now(c));
         save(s);
         continue_with(c, look_up_stopped);
 }

@@ -96,6 +96,15 @@ bool request_node_is_found(
         return !found->cached || is_node(&names, node, &found->cached->domain, ret_reason);
 }
 
+static Objection explain_sighting(const RequestContext *request, const Sighting *s) {
+        Objection o = witnesses_explain(request->dispatcher, s);
+        size_t n = strlen(o.text);
+
+        if (s->kind == SIGHTING_IS_NODE)
+                ellipsize(o.text + n, sizeof(o.text) - n, ", not %s", request->node.name);
+        return o;
+}
+
 Objection request_find_objection(
         const RequestContext *request, const QueryResult *result, const CachedLocation *known) {
         Dispatcher *dispatcher = request->dispatcher;
@@ -115,7 +124,7 @@ Objection request_find_objection(
         Reason reason;
 
         if (s)
-                return witnesses_explain(dispatcher, s);
+                return explain_sighting(request, s);
         if (request->node.is_target || !request->node.name[0])
                 return (Objection){};
         const NodeNames names = current_names(request);

@@ -62,7 +62,6 @@ static bool parse_line(char *line, Sighting *ret) {
         Sighting s = { .kind = (uint32_t) find_word(
                                kinds, ELEMENTSOF(kinds), fields[FIELD_KIND], SIGHTING_NONE),
                 .by_names = streq(fields[FIELD_BY_NAMES], "1"),
-
                 .is_kept = true,
                 .usec = strtoull(fields[FIELD_USEC], NULL, 10) };
         COPY_STRING(s.node, fields[FIELD_NODE]);

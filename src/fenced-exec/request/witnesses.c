@@ -99,7 +99,8 @@ DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *
 }
 
 void witnesses_review_list(Dispatcher *dispatcher, const WorkerRecord *domains, size_t n, bool is_complete) {
-        sightings_review_list(&dispatcher->sightings, domains, n, is_complete, clock_usec(CLOCK_REALTIME));
+        sightings_review_list(&dispatcher->sightings, dispatcher->rules.policy, domains, n, is_complete,
+                clock_usec(CLOCK_REALTIME));
         sightings_store_save(&dispatcher->sightings_store);
 }
 

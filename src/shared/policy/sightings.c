@@ -130,13 +130,14 @@ void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const Dom
 }
 
 typedef struct Presences {
-        bool exists, runs;
+        bool exists, runs, other_exists;
 } Presences;
 
 static Presences find_in_list(const Sighting *s, const WorkerRecord *domains, size_t n) {
         Presences p = {};
 
         for (const WorkerRecord *d = domains; d && d < domains + n; d++) {
+                p.other_exists = p.other_exists || uuid_equal(s->other_uuid, d->uuid);
                 if (!sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }))
                         continue;
                 p.exists = true;
@@ -145,21 +146,58 @@ static Presences find_in_list(const Sighting *s, const WorkerRecord *domains, si
         return p;
 }
 
-/* What happens to the other domain ends nothing: that may be the failure for which its node is fenced. */
+/* That the other domain has stopped ends nothing: that may be the failure for which its node is fenced. Once it is undefined, as a transient one
+ * is then, only a running domain needs protection. */
 static bool has_ended(const Sighting *s, Presences p, bool is_complete) {
         if (s->kind == SIGHTING_ELSEWHERE && p.runs)
                 return true;
-        return is_complete && (s->is_kept ? !p.exists : !p.runs);
+        if (!is_complete)
+                return false;
+        return s->is_kept && (s->kind != SIGHTING_NOT_NODE || p.other_exists) ? !p.exists : !p.runs;
 }
 
-void sightings_review_list(
-        Sightings *all, const WorkerRecord *domains, size_t n, bool is_complete, uint64_t now_usec) {
-        for (size_t i = all->n; i-- > 0;) {
-                const Sighting *s = &all->list[i];
+/* NULL unless every host that has the UUID has it under another name. */
+static const WorkerRecord *find_renamed(
+        const char *uuid, const char *name, const WorkerRecord *domains, size_t n) {
+        const WorkerRecord *renamed = NULL;
 
+        for (size_t i = 0; i < n; i++) {
+                if (!uuid_equal(domains[i].uuid, uuid))
+                        continue;
+                if (streq(domains[i].name, name))
+                        return NULL;
+                renamed = &domains[i];
+        }
+        return renamed;
+}
+
+static bool follow_renaming(Sighting *s, const WorkerRecord *domains, size_t n) {
+        const WorkerRecord *domain = find_renamed(s->uuid, s->name, domains, n),
+                           *other = find_renamed(s->other_uuid, s->other_name, domains, n);
+
+        if (domain)
+                COPY_STRING(s->name, domain->name);
+        if (other)
+                COPY_STRING(s->other_name, other->name);
+        return domain || other;
+}
+
+void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
+        bool is_complete, uint64_t now_usec) {
+        bool has_new_name = false;
+
+        for (size_t i = all->n; i-- > 0;) {
+                Sighting *s = &all->list[i];
+
+                if (is_complete && follow_renaming(s, domains, n)) {
+                        has_new_name = true;
+                        all->has_changed = all->has_changed || s->is_kept;
+                }
                 if (has_expired(s, now_usec) || has_ended(s, find_in_list(s, domains, n), is_complete))
                         drop(all, i);
         }
+        if (has_new_name)
+                sightings_review_policy(all, policy);
 }
 
 /* The node's answer says nothing about a domain that is now paired with another. */

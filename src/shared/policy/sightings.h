@@ -94,8 +94,8 @@ int sightings_add(Sightings *all, const Policy *policy, const Requester *request
 
 /* These three end the sightings whose cause has gone. is_complete: all hosts have answered. */
 void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const DomainStop *stop);
-void sightings_review_list(
-        Sightings *all, const WorkerRecord *domains, size_t n, bool is_complete, uint64_t now_usec);
+void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
+        bool is_complete, uint64_t now_usec);
 void sightings_review_policy(Sightings *all, const Policy *policy);
 
 /* The verdicts */

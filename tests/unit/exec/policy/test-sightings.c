@@ -97,7 +97,7 @@ static void ask_by_channel(const char *name) {
 }
 
 static void list(bool is_complete) {
-        sightings_review_list(&sightings, domains, n_domains, is_complete, now);
+        sightings_review_list(&sightings, policy, domains, n_domains, is_complete, now);
 }
 
 /* As request/node-check.c does it, for a report that was opened at that time. */
@@ -489,9 +489,9 @@ Test(sightings, a_wrong_pair_outlasts_the_crash_although_the_other_guest_has_sta
         expect_refused("node2", "web2", "the node node2 is the domain web3, not web2");
 }
 
-Test(sightings, a_clone_outlasts_its_crash_even_if_it_was_transient) {
+Test(sightings, a_clone_outlasts_its_crash) {
         see_clone();
-        undefine("clone");
+        stop("clone");
         wait_for_fence();
         expect_refused("node2", "web2", "the domain clone, not web2");
 }
@@ -619,4 +619,30 @@ Test(sightings, repeated_reports_do_not_grow_the_table) {
         const size_t n = sightings.n;
         cr_expect_not(monitor_passes(ALL));
         cr_expect_eq(sightings.n, n);
+}
+
+Test(sightings, a_clone_that_gets_the_name_of_the_old_domain_is_accepted) {
+        see_clone();
+        COPY_STRING(domains[find("web2")].name, "web2-old");
+        COPY_STRING(domains[find("clone")].name, "web2");
+        cr_expect(monitor_passes(""));
+        expect_allowed("node2", "web2");
+}
+
+Test(sightings, a_renamed_clone_is_called_by_its_new_name) {
+        see_clone();
+        COPY_STRING(domains[find("clone")].name, "web4");
+        list(true);
+        expect_refused("node2", "web2", "is the domain web4");
+}
+
+Test(sightings, once_the_clone_is_undefined_only_a_running_domain_is_protected) {
+        see_clone();
+        undefine("clone");
+        start("web2");
+        list(true);
+        expect_refused("node2", "web2", "is the domain clone");
+        stop("web2");
+        list(true);
+        expect_allowed("node2", "web2");
 }
