@@ -48,7 +48,8 @@
         ", and loads no change while a file is rejected"
 #define RESTRICT_KEY    "chown -h {owner}: {subject}\nchmod 0600 {subject}\n" RELOAD_OR_RESTART
 #define REPLACE_CHANNEL "replace the channel, then shut {subject} down and start it"
-#define RESTART_DEVICE  "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
+#define RESTART_DEVICE \
+        "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
 #define CORRECT_HOST_MAP \
         "with node_names=1, correct the node's name with fence-virtctl add. With a map, on a cluster node{remark}: pcs stonith update {device} pcmk_host_map=\"{map}\""
 
@@ -501,7 +502,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
                 "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
         [PROBLEM_MEMBER_RUNS_ELSEWHERE] = { "member-runs-elsewhere", FAIL, "{member} cannot be fenced: the stopped domain is an old copy of a guest that runs elsewhere", "{detail}",
-                "remove the old copy, and connect the host that runs the guest, or let that host answer the requests for it. If the guest has moved back and runs nowhere else, starting it ends this failure instead. "
+                "if another host runs the guest, remove the old copy, and connect that host or let it answer the requests. If none does, check that the node's pair is right; starting the guest here then ends this failure. "
                 "To remove the copy on {host}, but not its disks, run: virsh undefine --keep-nvram --keep-tpm --managed-save --snapshots-metadata --checkpoints-metadata --domain {subject:q}" },
         [PROBLEM_MEMBER_UNGATED] = { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "let {detail} rejoin. Or make sure that it is powered off, since " CONFIRMATION_RISK ". Then run: fence-virtctl host {detail:q} confirm-off" },

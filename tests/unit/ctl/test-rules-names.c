@@ -45,10 +45,10 @@ Test(names, exchanged_names_are_corrected_together) {
         expect_commands("fence-virtctl add web web2=node1 web1=node2 --no-channel");
 }
 
-Test(names, a_member_that_loses_its_node_stays_until_it_is_seen) {
+Test(names, an_exchange_is_undone_although_one_guest_was_not_seen) {
         stop(web2);
         see("node2", "web1", "web2");
-        expect_commands("fence-virtctl add web web1=node2 web2=web2 --no-channel");
+        expect_commands("fence-virtctl add web web1=node2 web2=node1 --no-channel");
 }
 
 Test(names, it_does_not_keep_a_name_that_is_a_node) {
@@ -67,7 +67,7 @@ Test(names, a_full_name_goes_to_all_hosts_with_the_word_of_the_file) {
 Test(names, a_domain_is_named_once) {
         see("node2", "web1", "web2");
         see("node2", "web1", "");
-        expect_commands("fence-virtctl add web web1=node2 web2=web2 --no-channel");
+        expect_commands("fence-virtctl add web web1=node2 web2=node1 --no-channel");
 }
 
 Test(names, a_clone_replaces_a_stopped_member) {

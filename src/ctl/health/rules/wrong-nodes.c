@@ -119,15 +119,24 @@ static bool is_replaced(const Group *g, const HealthMember *member, const Findin
                facts_member_word(g->f, member->facts);
 }
 
-/* For a member whose real node is not known: its own name, as without a pair, unless that is some node's. */
-static const char *spare_node(const Group *g, const HealthMember *member) {
-        bool is_free = host_map_is_plain(member->name);
+/* Whether no node has that name once the pair of this member is corrected. */
+static bool is_free_node(const Group *g, const char *name, const HealthMember *corrected) {
+        bool is_free = host_map_is_plain(name);
 
         for (const HealthMember *other = g->members; other < g->members + g->n; other++)
-                is_free = is_free && !has_node(other, member->name);
+                is_free = is_free && (other == corrected || !has_node(other, name));
         FOR_EACH_WRONG_NODE(seen, g->f)
-        is_free = is_free && strcasecmp(seen->subject, member->name) != 0;
-        return is_free || !*member->uuid ? member->name : member->uuid;
+        is_free = is_free && strcasecmp(seen->subject, name) != 0;
+        return is_free;
+}
+
+/* For a member whose real node was not seen: the other one of two exchanged names, or else its own, as without a pair. */
+static const char *spare_node(const Group *g, const HealthMember *member, const Finding *loss) {
+        const HealthMember *winner = find_member(g, loss->detail);
+
+        if (winner && *winner->node && *member->node && is_free_node(g, winner->node, winner))
+                return winner->node;
+        return is_free_node(g, member->name, NULL) || !*member->uuid ? member->name : member->uuid;
 }
 
 static bool uses_channels(const Group *g) {
@@ -165,7 +174,7 @@ static void correct_group(const Group *g, Problem *p) {
                         append_operand(&leaving, word_of(g, member), NULL);
                         n_left--;
                 } else if (loss)
-                        append_operand(&pairs, word_of(g, member), spare_node(g, member));
+                        append_operand(&pairs, word_of(g, member), spare_node(g, member, loss));
         }
         add_command(g, "add", &joining, " --no-channel", p);
         add_command(g, "remove", &leaving, "", p);
