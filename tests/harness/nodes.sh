@@ -17,6 +17,8 @@
 #   web_up N HOST [node_up]        all of these: the running domain webN is nodeN, at 10.99.0.1N [namespace_up]
 #   node_list N...                 prints NAME=ADDRESS for those
 #   node_corosync NODE NAME=ADDRESS...   starts corosync there, with the file that node_corosync_conf NAME=ADDRESS... prints
+#   namespace_corosync NODE OTHER  runs corosync in a namespace, with the file of the node OTHER. $! is its PID
+#   await_member NODE ID           waits until the corosync of NODE has that node ID as a member
 #   nodes_pacemaker N...           starts corosync and Pacemaker on these nodes of web_up, and waits for the cluster
 #   boot_again NAME                boots a host or a node once it has lost its power
 #   node_rejoin N NUMBER           boots nodeN after its loss of power, and waits until that many nodes are online
@@ -195,7 +197,19 @@ node_corosync_conf() {
 
 node_corosync() {
         node_corosync_conf "${@:2}" | put "$1" /etc/corosync/corosync.conf
+        host "$1" systemctl reset-failed corosync 2>/dev/null # its start limit
         host "$1" timeout 60 systemctl restart corosync || die "corosync does not start on $1"
+}
+
+namespace_corosync() {
+        cp "$(root_of "$2")/etc/corosync/corosync.conf" "$scratch/corosync-$1.conf"
+        # shellcheck disable=SC2016
+        nsenter --net="/run/netns/$LAB_TAG-$1" unshare --mount sh -ec 'for dir in /run /dev/shm /var/lib/corosync; do mount -t tmpfs tmpfs $dir; done
+                exec corosync -f -c "$0"' "$scratch/corosync-$1.conf" &>"$scratch/corosync-$1.log" &
+}
+
+await_member() {
+        wait_until 60 host "$1" sh -c "corosync-cmapctl -g runtime.members.$2.status | grep -q joined" || die "the node $2 does not join $1"
 }
 
 nodes_pacemaker() {

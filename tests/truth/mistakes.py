@@ -24,6 +24,9 @@ MARGIN = 3          # seconds after a stop from which a sign of life counts
 P_RESTART = 0.5     # probability that an executor is restarted between the monitor and the requests
 P_KEEP_CLONE = 0.5  # probability that the cure gives the pair to the clone, rather than going back to the original
 GROUP = '/etc/fence-virt/groups.d/standing.conf'
+COROSYNC_CONF = '/etc/corosync/corosync.conf'
+GUEST_FILES = ('[ -e /etc/corosync ] || { echo root:x:0:0::/root:/bin/sh >/etc/passwd; echo root:x:0: >/etc/group; '
+               'mkdir -p /etc/corosync /dev/shm /var/lib/corosync /var/log; mount -t tmpfs shm /dev/shm; ln -s /run /var/run; }')
 
 
 class Node:
@@ -108,19 +111,27 @@ class Mistakes(threading.Thread):
             if domain is not wanted and domain.homes[0].virsh('domstate', domain.uuid)[1] != 'shut off':
                 with self.state.logged('power_off', domain) as entry:
                     entry['status'], entry['output'] = domain.homes[0].virsh('destroy', domain.uuid)
+                if not wait_for(lambda: not self.has_joined(node), RECOVERS):
+                    raise TimeoutError(f'{node.name} stays in the cluster')
         if wanted and not wait_for(lambda: self.boot(node, wanted), BOOTS):
             raise TimeoutError(f'{node.name} does not boot on {wanted.homes[0].name}')
 
     def boot(self, node, domain):
-        """Its ping updates the client host's neighbor table, as its corosync would."""
+        """True once the guest's corosync has joined that of the client host."""
         host = domain.homes[0]
         if host.virsh('domstate', domain.uuid)[1] != 'running':
             with self.state.logged('start', domain, at=host.name) as entry:
                 entry['status'], entry['output'] = host.virsh('start', domain.uuid)
         with contextlib.suppress(OSError, Gone):
             console = Console(f'/proc/{host.leader()}/root/run/guests/console/{host.virsh("domname", domain.uuid)[1]}', TIMEOUT)
-            return console.run(f'ip link set eth0 up; ip addr add {node.address}/24 dev eth0; ping -c 1 {self.state.client_host.address}')[0] == 0
+            configuration = self.state.client_host.run('cat', COROSYNC_CONF)[1].replace('\n', r'\n')
+            console.run(f'ip link set eth0 up; ip addr add {node.address}/24 dev eth0; {GUEST_FILES}')
+            console.run(f"printf '{configuration}\\n' >{COROSYNC_CONF}; pidof corosync || corosync >/dev/null 2>&1")
+            return self.has_joined(node)
         return False
+
+    def has_joined(self, node):
+        return 'joined' in self.state.client_host.run('corosync-cmapctl', '-g', f'runtime.members.{node.name[-1]}.status')[1]
 
     def monitor(self):
         host = self.rng.choice(self.state.hosts)

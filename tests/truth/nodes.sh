@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash disable=SC2034,SC2154 # the variables are those of tests/truth/run
-# The site of FOCUS=identity: two Linux guests and the client host are the nodes of one cluster, on a bridge that all hosts share. Only the
-# client host runs corosync, since the others need only answer its agent. See mistakes.py.
+# The site of FOCUS=identity: two Linux guests and the client host are the nodes of one cluster, on a bridge that all hosts share. See mistakes.py.
 
 bridges_up() { # HOST...
         local name
