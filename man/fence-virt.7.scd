@@ -586,7 +586,7 @@ _/etc/fence-virt_
 	Settings, groups and keys.
 
 _/var/lib/fence-virt_, _/var/lib/fence-virt-hook_
-	The last valid configuration, the objections of the witnesses, the states of hosts, migration markers, fence times and held starts.
+	The last valid configuration, what the witnesses have seen, the states of hosts, migration markers, fence times and held starts.
 
 _/var/lib/fence-virt-accepted_
 	The last valid copies of _channels.conf_ and of the files with passwords. A copy is removed at the next reload after its original.

@@ -12,7 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
 
         (void) sightings_parse(text, &all);
         for (size_t i = 0; i < all.n; i++) {
-                check(sighting_is_valid(&all.list[i]) && all.list[i].is_kept);
+                check(sighting_is_valid(&all.list[i]));
                 sighting_describe(&all.list[i], description);
                 check(fuzz_is_printable(description, sizeof(description)));
         }

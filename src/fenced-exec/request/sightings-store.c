@@ -9,13 +9,15 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define HEADER "sightings 1"
+#define HEADER     "sightings 1"
+#define RETRY_USEC (60 * USEC_PER_SEC)
 
 /* The fields of a line, between tabs. No text has a control character. */
 enum {
         FIELD_KIND,
         FIELD_USEC,
         FIELD_BY_NAMES,
+        FIELD_IS_KEPT,
         FIELD_NODE,
         FIELD_UUID,
         FIELD_NAME,
@@ -43,10 +45,9 @@ char *sightings_format(const Sightings *all) {
         for (size_t i = 0; i < all->n; i++) {
                 const Sighting *s = &all->list[i];
 
-                if (s->is_kept)
-                        (void) fprintf(f, "%s\t%" PRIu64 "\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", kinds[s->kind],
-                                s->usec, s->by_names, s->node, s->uuid, s->name, s->labels, s->other_uuid,
-                                s->other_name);
+                (void) fprintf(f, "%s\t%" PRIu64 "\t%d\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", kinds[s->kind],
+                        s->usec, s->by_names, s->is_kept, s->node, s->uuid, s->name, s->labels,
+                        s->other_uuid, s->other_name);
         }
         if (fclose(f) != 0)
                 free(TAKE(text, NULL));
@@ -62,7 +63,7 @@ static bool parse_line(char *line, Sighting *ret) {
         Sighting s = { .kind = (uint32_t) find_word(
                                kinds, ELEMENTSOF(kinds), fields[FIELD_KIND], SIGHTING_NONE),
                 .by_names = streq(fields[FIELD_BY_NAMES], "1"),
-                .is_kept = true,
+                .is_kept = !streq(fields[FIELD_IS_KEPT], "0"),
                 .usec = strtoull(fields[FIELD_USEC], NULL, 10) };
         COPY_STRING(s.node, fields[FIELD_NODE]);
         COPY_STRING(s.uuid, fields[FIELD_UUID]);
@@ -109,20 +110,23 @@ static int write_file(const SightingsStore *store) {
         return r < 0 ? log_warning_errno(r, "Failed to write " SIGHTINGS_PATH ": %m") : 0;
 }
 
-/* After a failure, the next request tries again. */
+/* After a failure, a later request tries again. */
 static int on_written(sd_event_source *source, const siginfo_t *si, void *userdata) {
         SightingsStore *store = userdata;
 
         store->child = sd_event_source_disable_unref(store->child);
         if (si->si_code == CLD_EXITED && si->si_status == EXIT_SUCCESS)
                 sightings_store_save(store);
-        else
+        else {
                 store->sightings->has_changed = true;
+                store->retry_usec = event_now(store->event) + RETRY_USEC;
+        }
         return 0;
 }
 
 void sightings_store_save(SightingsStore *store) {
-        if (!store->sightings || !store->sightings->has_changed || store->child)
+        if (!store->sightings || !store->sightings->has_changed || store->child ||
+                event_now(store->event) < store->retry_usec)
                 return;
         store->pid = child_fork(-1);
         if (store->pid == 0)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Keeps the sightings that contradict the configuration across a reboot, in SIGHTINGS_PATH. The cluster may not show them again before it
+/* Keeps the sightings across a restart and a reboot, in SIGHTINGS_PATH. The cluster may not show them again before it
  * asks for the fence. A child process writes the file. */
 
 #include "policy/sightings.h"
@@ -16,6 +16,7 @@ typedef struct SightingsStore {
         Sightings *sightings;
         sd_event_source *child;
         pid_t pid;
+        uint64_t retry_usec; /* after a failure (CLOCK_MONOTONIC) */
 } SightingsStore;
 
 /* Reads the file into *sightings, which it borrows. */

@@ -31,7 +31,7 @@ int sightings_append(Sightings *all, const Sighting *s) {
 
 /* The last one takes its place, so callers go through the table backwards. */
 static void drop(Sightings *all, size_t i) {
-        all->has_changed = all->has_changed || all->list[i].is_kept;
+        all->has_changed = true;
         all->list[i] = all->list[--all->n];
 }
 
@@ -91,9 +91,15 @@ static bool outdates(const Sighting *s, const Sighting *old) {
         return old->kind == SIGHTING_IS_NODE && s->by_names && old->by_names && has_node(old, s->node);
 }
 
+static bool repeats(const Sighting *s, const Sighting *old) {
+        return !s->is_kept && !old->is_kept && s->kind == old->kind && s->by_names == old->by_names &&
+               uuid_equal(s->uuid, old->uuid) && has_node(old, s->node) &&
+               s->usec - old->usec < SIGHTING_RENEW_USEC;
+}
+
 int sightings_add(Sightings *all, const Policy *policy, const Requester *requester, const Sighting *s) {
         Sighting added = *s;
-        bool is_known = false;
+        bool is_known = false, is_repeated = false;
 
         if (!sighting_is_valid(s))
                 return 0;
@@ -104,15 +110,19 @@ int sightings_add(Sightings *all, const Policy *policy, const Requester *request
         for (size_t i = all->n; i-- > 0;) {
                 const Sighting *old = &all->list[i];
 
+                if (repeats(&added, old)) {
+                        is_repeated = true;
+                        continue;
+                }
                 if (!outdates(s, old) ||
                         (requester && !requester_may_fence(policy, requester, SIGHTING_DOMAIN(old))))
                         continue;
                 is_known = is_known || (old->is_kept && old->kind == s->kind);
                 drop(all, i);
         }
-        if (!added.is_kept && s->kind != SIGHTING_IS_NODE)
+        if (is_repeated || (!added.is_kept && s->kind != SIGHTING_IS_NODE))
                 return 0;
-        all->has_changed = all->has_changed || added.is_kept;
+        all->has_changed = true;
         return sightings_append(all, &added) ?: added.is_kept && !is_known;
 }
 
@@ -189,10 +199,8 @@ void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRec
         for (size_t i = all->n; i-- > 0;) {
                 Sighting *s = &all->list[i];
 
-                if (is_complete && follow_renaming(s, domains, n)) {
-                        has_new_name = true;
-                        all->has_changed = all->has_changed || s->is_kept;
-                }
+                if (is_complete && follow_renaming(s, domains, n))
+                        has_new_name = all->has_changed = true;
                 if (has_expired(s, now_usec) || has_ended(s, find_in_list(s, domains, n), is_complete))
                         drop(all, i);
         }

@@ -12,8 +12,9 @@
 
 /* A sign of life counts only this long after the stop, since a switch may reflect the last frames. */
 #define SIGHTING_MARGIN_USEC (2 * USEC_PER_SEC)
-/* For a sighting that has agreed with the configuration. Each monitor renews it. */
-#define SIGHTING_USEC (10 * 60 * USEC_PER_SEC)
+/* For a sighting that has agreed with the configuration. Monitors renew it, but not each one, since it is stored. */
+#define SIGHTING_USEC       (15 * 60 * USEC_PER_SEC)
+#define SIGHTING_RENEW_USEC (5 * 60 * USEC_PER_SEC)
 
 /* The numbers are sent to peers. */
 typedef enum SightingKind {
@@ -28,7 +29,7 @@ typedef enum SightingKind {
 typedef struct Sighting {
         uint32_t kind; /* SightingKind */
         uint8_t by_names; /* the cluster's fence device has node_names=1 */
-        uint8_t is_kept; /* it has contradicted the configuration, so it does not expire, and is stored */
+        uint8_t is_kept; /* it has contradicted the configuration, so it does not expire */
         uint64_t usec;
         char node[WIRE_TARGET_MAX + 1];
         char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
@@ -44,7 +45,7 @@ bool sighting_is_valid(const Sighting *s);
 typedef struct Sightings {
         Sighting *list;
         size_t n;
-        bool has_changed; /* in those that are kept. The owner resets it */
+        bool has_changed; /* the owner resets it */
 } Sightings;
 
 void sightings_done(Sightings *all);

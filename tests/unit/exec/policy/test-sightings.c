@@ -511,6 +511,8 @@ Test(sightings, a_wrong_pair_ends_with_its_correction) {
         expect_allowed("node3", "web3");
         cr_expect(monitor_passes(""));
         restart_executor();
+        now += 2 * SIGHTING_USEC;
+        list(true);
         cr_expect_eq(sightings.n, 0);
 }
 
@@ -598,13 +600,24 @@ Test(sightings, an_old_copy_ends_when_it_leaves_the_group) {
 
 Test(sightings, one_that_agrees_expires) {
         cr_assert(monitor_passes(ALL));
-        cr_expect_not(sightings.has_changed, "it is not stored");
+        restart_executor();
         now += SIGHTING_USEC;
         expect_refused("node3", "web2", "the domain web2 is the node node2");
         now++;
         expect_allowed("node3", "web2");
         now -= 3 * SIGHTING_USEC; /* the clock is set back */
         expect_allowed("node3", "web2");
+}
+
+Test(sightings, one_that_agrees_is_not_written_at_each_monitor) {
+        cr_assert(monitor_passes(ALL));
+        sightings.has_changed = false;
+        now += SIGHTING_RENEW_USEC - 1;
+        cr_assert(monitor_passes(ALL));
+        cr_expect_not(sightings.has_changed);
+        now++;
+        cr_assert(monitor_passes(ALL));
+        cr_expect(sightings.has_changed);
 }
 
 Test(sightings, one_that_agrees_ends_with_the_run_of_its_domain) {
