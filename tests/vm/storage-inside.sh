@@ -156,9 +156,11 @@ healthy_rows() { # KIND
         done
 }
 
-# For tests/bench/storage-vm: one mode for each way in which writes end. The first fence starts the services, and does not count.
+# For tests/bench/storage-vm: prints "MODE MILLISECONDS" for each fence, with one mode for each way in which writes end. The first fence starts the
+# services, and does not count.
 time_rows() { # KIND
         local mode began is_first=yes
+        serve "$1"-{threads-{none,default},io_uring-none}-alone || return
         for mode in threads-none threads-{none,default}{,,} io_uring-none{,,}; do
                 node_up "$1-$mode-alone" "$mode" "$(disk "$1" 1)" && guest_writes "$1-$mode-alone" 1 G -f && sleep 2 || return
                 began=${EPOCHREALTIME/./}

@@ -74,10 +74,8 @@ static int tell_peers(NodeCheck *check) {
 static void judge(NodeCheck *check) {
         const Testimony testimony = testimony_of(check);
 
-        if (check->request.requester) {
-                (void) testimony_judge(&testimony, &check->found); /* it keeps what it has found */
-                witnesses_add(check->dispatcher, testimony.requester, check->found.list, check->found.n);
-        }
+        (void) testimony_judge(&testimony, &check->found); /* it keeps what it has found */
+        witnesses_add(check->dispatcher, testimony.requester, check->found.list, check->found.n);
         if (check->found.n == 0 || !backends_have_peers(&check->dispatcher->backends) ||
                 tell_peers(check) < 0)
                 conclude(check);
@@ -115,9 +113,12 @@ static void look_up_next(NodeCheck *check) {
                             on_looked_up) >= 0)
                         return;
         }
-        if (!check->request.requester)
-                check->dispatcher->watch.next = check->first + check->n_visited;
-        judge(check);
+        if (check->request.requester) {
+                judge(check);
+                return;
+        }
+        check->dispatcher->watch.next = check->first + check->n_visited;
+        conclude(check);
 }
 
 static void on_looked_up(const QueryResult *result, void *userdata) {
