@@ -135,7 +135,7 @@ static void fill_report(Probes *probes, NodeReport *report) {
 }
 
 static void gather(const void *userdata, size_t index, void *result) {
-        _cleanup_(subprocess_done) Subprocess cmap = { "corosync-cmapctl",
+        _cleanup_(subprocess_done) Subprocess cmap = { "corosync-cmapctl", .input = "",
                 .deadline_usec = now_monotonic() + MAP_USEC, .watch = -1 };
         Probes probes = {};
 

@@ -102,7 +102,7 @@ static size_t current(const NodeCheck *check) {
 static void on_looked_up(const QueryResult *result, void *userdata);
 
 static void look_up_next(NodeCheck *check) {
-        while (check->n_visited < check->n && check->n_lookups < LOOKUPS_MAX &&
+        while (check->domains && check->n_visited < check->n && check->n_lookups < LOOKUPS_MAX &&
                 event_now(check->dispatcher->event) < check->request.deadline_usec) {
                 check->n_visited++;
                 const WorkerRecord *d = &check->domains[current(check)];

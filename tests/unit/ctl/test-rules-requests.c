@@ -60,7 +60,7 @@ Test(requests, doctor_has_the_reason_and_a_cure_of_its_own_for_every_cause) {
                         if (!p->cause || !strstr(p->cause, WHY))
                                 continue;
                         n++;
-                        cr_expect(p->cure && !streq(p->cure, problem_type(p->key)->cure ?: "") &&
+                        cr_assert(p->cure && !streq(p->cure, problem_type(p->key)->cure ?: "") &&
                                           !strstr(p->cure, "explain shows"),
                                 "%s has no cure", name);
                         cr_expect(!strstr(p->cure, "DOMAIN") && !strstr(p->cure, "NODE") &&
