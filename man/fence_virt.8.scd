@@ -132,8 +132,7 @@ only if the address accepts a connection within a second.
 
 If corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are. The agent gets the nodes from *corosync-cmapctl*. It asks
 each that is a neighbor on the first link by ARP or neighbor discovery, and by a ping that no router forwards, and waits up to 0.3 seconds for their answers.
-The monitor fails if the host finds a contradiction; see "Which domain is the node" in *fence-virt*(7). On the command line, the agent reports only with *-N*, and
-over multicast only with an FX2-only key.
+The monitor fails if the host finds a contradiction; see "Which domain is the node" in *fence-virt*(7). On the command line, the agent reports only with *-N*.
 
 # A NODE WITHOUT A NETWORK
 

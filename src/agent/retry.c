@@ -74,7 +74,7 @@ static void wait_for_next(Backoff *backoff, const RequestSpec *spec, const Reply
         sleep_usec(backoff->pause);
 }
 
-/* Sends a null request about the request. True if the host has replied. */
+/* Sends a null request about the request. True if a host has replied that may know extensions: with a key, ours speak FX2. */
 static bool send_extension(
         const Transport *t, const RequestSpec *spec, const Extension *extension, uint64_t deadline) {
         const RequestSpec null = { .options = spec->options,
@@ -84,20 +84,28 @@ static bool send_extension(
                 .extension = extension };
         _cleanup_(reply_parser_done) ReplyParser parser = {};
 
-        if (t->announce == ANNOUNCE_WITH_FX2_KEY && !auth_key_is_fx2_only(spec->key))
-                return false;
         request_start_parser(&null, &parser);
         t->run_request(&null, &parser);
-        return parser.state == PARSER_COMPLETE;
+        return parser.state == PARSER_COMPLETE && (parser.tagged || !spec->key);
+}
+
+static bool may_mix_up_replies(const Transport *t, const RequestSpec *spec) {
+        return t->announce == ANNOUNCE_WITH_FX2_KEY && !auth_key_is_fx2_only(spec->key);
 }
 
 /* Tells the host which node Pacemaker means. */
 static void announce_node(const Transport *t, const RequestSpec *spec) {
         const Extension announcement = request_refer(spec, EXTENSION_ANNOUNCE);
 
-        if (announcement.node[0] && t->announce != ANNOUNCE_NEVER)
+        if (announcement.node[0] && t->announce != ANNOUNCE_NEVER && !may_mix_up_replies(t, spec))
                 (void) send_extension(t, spec, &announcement,
                         now_monotonic() + min_usec(usec_until(spec->deadline) / 8, ANNOUNCE_USEC_MAX));
+}
+
+/* A monitor that is typed by hand must not pass for that of a device with a map. */
+static bool has_report(const RequestSpec *spec) {
+        return spec->action == ACTION_MONITOR &&
+               (spec->options->is_from_input || spec->options->node_names) && cluster_is_running();
 }
 
 /* The nodes are asked after the first part. So the host knows that their answers are later than that, however long the rest takes. */
@@ -108,10 +116,7 @@ static void report_nodes(const Transport *t, const RequestSpec *monitor) {
         Extension part = request_refer(monitor, EXTENSION_REPORT);
         char text[NODE_REPORT_SIZE];
 
-        /* A monitor that is typed by hand must not pass for that of a device with a map. */
-        if (!monitor->options->is_from_input && !monitor->options->node_names)
-                return;
-        if (!cluster_is_running() || !send_extension(t, monitor, &part, reply_deadline))
+        if (!send_extension(t, monitor, &part, reply_deadline))
                 return;
         const NodeReport report = cluster_nodes_report();
         node_report_format(&report, text);
@@ -138,7 +143,7 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
                 if (fresh && again.seqno)
                         announce_node(t, &again);
-                if (fresh && again.seqno && spec->action == ACTION_MONITOR)
+                if (fresh && again.seqno && has_report(spec))
                         report_nodes(t, &again);
                 request_start_parser(spec, ret);
                 t->run_request(&again, ret);
@@ -175,8 +180,19 @@ static void confirm_off(const Transport *t, const RequestSpec *off, ReplyParser 
                         status.verdict == VERDICT_OFF ? "Status confirmed as off" : "Status not confirmed");
 }
 
+/* A failure in v1 may be a second host's late reply to the report. */
+static void confirm_failed_monitor(const Transport *t, const RequestSpec *monitor, ReplyParser *ret) {
+        if (ret->verdict != VERDICT_FAILED || ret->tagged || now_monotonic() >= monitor->deadline ||
+                !may_mix_up_replies(t, monitor) || !has_report(monitor))
+                return;
+        sleep_usec(PAUSE_USEC_MIN); /* nothing listens meanwhile */
+        request_start_parser(monitor, ret);
+        t->run_request(monitor, ret);
+}
+
 void request_with_retry(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
         retry_loop(t, spec, ret);
+        confirm_failed_monitor(t, spec, ret);
         if (spec->action == ACTION_OFF && ret->verdict == VERDICT_SUCCESS && !ret->tagged)
                 confirm_off(t, spec, ret);
 }
