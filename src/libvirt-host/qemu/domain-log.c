@@ -95,15 +95,18 @@ LogInstance log_last_instance(const char *log, size_t size) {
         return instance;
 }
 
+static bool has_failed_to_boot(const LogInstance *instance) {
+        return instance->stop == LOG_STOP_FAILED && instance->start_usec > 0 && !instance->is_incoming &&
+               instance->migration_usec == 0;
+}
+
 LogInstance log_last_guest(const char *log, size_t size) {
         enum { FAILED_BOOTS_MAX = 64 }; /* each costs a pass over the log */
 
         for (unsigned n = 0;; n++) {
                 const LogInstance instance = log_last_instance(log, size);
-                bool has_failed_to_boot = instance.stop == LOG_STOP_FAILED && instance.start_usec > 0 &&
-                                          !instance.is_incoming && instance.migration_usec == 0;
 
-                if (!has_failed_to_boot || n == FAILED_BOOTS_MAX)
+                if (!has_failed_to_boot(&instance) || n == FAILED_BOOTS_MAX)
                         return instance;
                 size = (size_t) (find_last(log, log + size, START_LINE) - log);
                 if (size <= strlen(TIME_EXAMPLE)) /* the log begins with that boot */
@@ -172,12 +175,16 @@ LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
 }
 
 uint64_t log_stopped_since(const LogInstance *instance, uint64_t boot_usec, uint64_t now_usec) {
+        enum { LONG_AGO = 1 };
+
         if (!instance->is_read || instance->stop_usec == UINT64_MAX)
                 return 0;
+        if (has_failed_to_boot(instance))
+                return LONG_AGO;
         if (instance->stop != LOG_STOP_NONE)
                 return instance->stop_usec;
         /* The host has lost its power, or libvirt has yet to log the stop. */
-        return instance->start_usec < boot_usec ? instance->start_usec ?: 1 : now_usec;
+        return instance->start_usec < boot_usec ? instance->start_usec ?: LONG_AGO : now_usec;
 }
 
 uint64_t log_mark(const LogInstance *instance) {

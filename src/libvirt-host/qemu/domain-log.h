@@ -56,7 +56,7 @@ typedef enum LogEnd {
 /* aborted_usec: the beginning of a migration that is known to have left the guest here, or 0. */
 LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec);
 
-/* For a domain that is shut off: a time after which it has not run here, and at which it ran if it ever did. 0 if unknown. */
+/* For log_last_guest() of a domain that is shut off: a time after which it has not run here, and at which it ran if it ever did. 0 if unknown. */
 uint64_t log_stopped_since(const LogInstance *instance, uint64_t boot_usec, uint64_t now_usec);
 
 /* Identifies the last start or outgoing migration. Whoever knows where the guest is after it can record that under this number. */

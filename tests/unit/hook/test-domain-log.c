@@ -224,5 +224,7 @@ Test(domain_log, a_stop_that_is_not_logged_is_old_only_after_a_boot) {
         cr_expect_eq(log_stopped_since(&started, early, now), now);
         cr_expect_eq(log_stopped_since(&started, late, now), START_USEC);
         cr_expect_eq(log_stopped_since(&rotated, early, now), 1);
+        const LogInstance failed = parse(START END("failed"));
+        cr_expect_eq(log_stopped_since(&failed, early, now), 1, "it has never run");
         cr_expect_eq(log_stopped_since(&(LogInstance){}, early, now), 0);
 }
