@@ -104,15 +104,21 @@ static Testimony testimony_of(const GuestCluster *c, const Monitor *monitor) {
                 monitor->domains, monitor->stops, c->n_vms };
 }
 
+static void add_report(GuestCluster *c, Server *s, const Monitor *monitor) {
+        if (monitor->found.n > 0)
+                sightings_review_report(&s->sightings, c->policy, &monitor->requester);
+        for (size_t i = 0; i < monitor->found.n; i++)
+                add(c, s, &monitor->requester, &monitor->found.list[i]);
+}
+
 static void conclude(GuestCluster *c, Monitor *monitor) {
         const Testimony testimony = testimony_of(c, monitor);
 
-        for (size_t i = 0; i < monitor->found.n; i++) {
+        for (size_t i = 0; i < monitor->found.n; i++)
                 monitor->found.list[i].usec = cluster_now(c);
-                FOR_EACH_SERVER(peer, c)
-                        if (peer != monitor->server && server_reaches(monitor->server, peer))
-                                add(c, peer, &monitor->requester, &monitor->found.list[i]);
-        }
+        FOR_EACH_SERVER(peer, c)
+                if (peer != monitor->server && server_reaches(monitor->server, peer))
+                        add_report(c, peer, monitor);
         monitor->fails = sightings_fail_monitor(&monitor->server->sightings, &testimony, cluster_now(c));
         cluster_trace(c, monitor->server, "the monitor", monitor->fails ? "fails" : "passes");
         check_monitor(c);
@@ -124,8 +130,7 @@ static void judge(GuestCluster *c, Monitor *monitor) {
 
         if (testimony_judge(&testimony, &monitor->found) < 0)
                 abort();
-        for (size_t i = 0; i < monitor->found.n; i++)
-                add(c, monitor->server, &monitor->requester, &monitor->found.list[i]);
+        add_report(c, monitor->server, monitor);
         continue_with(c, conclude);
 }
 

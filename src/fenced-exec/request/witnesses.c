@@ -51,6 +51,8 @@ DomainStop witnesses_find_stop(const Dispatcher *dispatcher, const WitnessedLook
 }
 
 void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sighting *list, size_t n) {
+        if (requester && n > 0)
+                sightings_review_report(&dispatcher->sightings, dispatcher->rules.policy, requester);
         for (size_t i = 0; i < n; i++) {
                 int r = sightings_add(&dispatcher->sightings, dispatcher->rules.policy, requester, &list[i]);
                 char text[SIGHTING_TEXT_SIZE];

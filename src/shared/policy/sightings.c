@@ -166,27 +166,30 @@ static bool has_ended(const Sighting *s, Presences p, bool is_complete) {
         return s->is_kept && (s->kind != SIGHTING_NOT_NODE || p.other_exists) ? !p.exists : !p.runs;
 }
 
-/* NULL unless every host that has the UUID has it under another name. */
-static const WorkerRecord *find_renamed(
-        const char *uuid, const char *name, const WorkerRecord *domains, size_t n) {
-        const WorkerRecord *renamed = NULL;
+/* NULL unless every host that has the UUID has it under another name, or with other labels. labels: NULL for any. */
+static const WorkerRecord *find_changed(
+        const char *uuid, const char *name, const char *labels, const WorkerRecord *domains, size_t n) {
+        const WorkerRecord *changed = NULL;
 
-        for (size_t i = 0; i < n; i++) {
-                if (!uuid_equal(domains[i].uuid, uuid))
+        for (const WorkerRecord *d = domains; d && d < domains + n; d++) {
+                if (!uuid_equal(d->uuid, uuid))
                         continue;
-                if (streq(domains[i].name, name))
+                if (streq(d->name, name) &&
+                        (!labels || streq(d->labels, labels) || labels_flaw(d->labels) != LABELS_COMPLETE))
                         return NULL;
-                renamed = &domains[i];
+                changed = d;
         }
-        return renamed;
+        return changed;
 }
 
-static bool follow_renaming(Sighting *s, const WorkerRecord *domains, size_t n) {
-        const WorkerRecord *domain = find_renamed(s->uuid, s->name, domains, n),
-                           *other = find_renamed(s->other_uuid, s->other_name, domains, n);
+static bool follow_changes(Sighting *s, const WorkerRecord *domains, size_t n) {
+        const WorkerRecord *domain = find_changed(s->uuid, s->name, s->labels, domains, n),
+                           *other = find_changed(s->other_uuid, s->other_name, NULL, domains, n);
 
-        if (domain)
+        if (domain) {
                 COPY_STRING(s->name, domain->name);
+                COPY_STRING(s->labels, domain->labels);
+        }
         if (other)
                 COPY_STRING(s->other_name, other->name);
         return domain || other;
@@ -194,17 +197,17 @@ static bool follow_renaming(Sighting *s, const WorkerRecord *domains, size_t n) 
 
 void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
         bool is_complete, uint64_t now_usec) {
-        bool has_new_name = false;
+        bool has_followed = false;
 
         for (size_t i = all->n; i-- > 0;) {
                 Sighting *s = &all->list[i];
 
-                if (is_complete && follow_renaming(s, domains, n))
-                        has_new_name = all->has_changed = true;
+                if (is_complete && follow_changes(s, domains, n))
+                        has_followed = all->has_changed = true;
                 if (has_expired(s, now_usec) || has_ended(s, find_in_list(s, domains, n), is_complete))
                         drop(all, i);
         }
-        if (has_new_name)
+        if (has_followed)
                 sightings_review_policy(all, policy);
 }
 
@@ -226,6 +229,16 @@ void sightings_review_policy(Sightings *all, const Policy *policy) {
                         s->is_kept = false;
                         all->has_changed = true;
                 }
+        }
+}
+
+void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester) {
+        for (size_t i = all->n; i-- > 0;) {
+                const Sighting *s = &all->list[i];
+
+                if (!s->is_kept && differs_from_policy(s, policy) &&
+                        requester_may_fence(policy, requester, SIGHTING_DOMAIN(s)))
+                        drop(all, i);
         }
 }
 

@@ -93,11 +93,13 @@ Sighting sighting_of_life(
 /* Replaces what the sighting outdates. requester: NULL for this host's own evidence. Returns 1 if it is a new contradiction, 0, or -ENOMEM. */
 int sightings_add(Sightings *all, const Policy *policy, const Requester *requester, const Sighting *s);
 
-/* These three end the sightings whose cause has gone. is_complete: all hosts have answered. */
+/* These end the sightings whose cause has gone. is_complete: all hosts have answered. */
 void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const DomainStop *stop);
 void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
         bool is_complete, uint64_t now_usec);
 void sightings_review_policy(Sightings *all, const Policy *policy);
+/* Before those of a report are added. A pair that has changed since the last report is wrong only if this one shows that again. */
+void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester);
 
 /* The verdicts */
 

@@ -24,7 +24,7 @@ Test(sightings, each_kind_keeps_its_fields) {
         cr_expect(is->kind == SIGHTING_IS_NODE && is->by_names && is->is_kept);
         cr_expect(streq(is->node, "node2.example.com") && streq(is->name, "my vm"));
         cr_expect(is_not->kind == SIGHTING_NOT_NODE && streq(is_not->node, "node3"));
-        cr_expect(streq(is_not->labels, "metadata:web") && streq(is_not->other_name, "web3-new"));
+        cr_expect(streq(is_not->labels, "web") && streq(is_not->other_name, "web3-new"));
         cr_expect(elsewhere->kind == SIGHTING_ELSEWHERE && elsewhere->usec == 900 * USEC_PER_SEC);
         cr_expect(all.list[3].kind == SIGHTING_IS_NODE && !all.list[3].is_kept);
         cr_expect_str_eq(elsewhere->uuid, "00000000-0000-4000-8000-000000000001");

@@ -122,6 +122,8 @@ static bool monitor_passes_since(const char *text, uint64_t usec) {
                         memset(listed[i].macs, 0, sizeof(listed[i].macs));
         }
         cr_assert_eq(testimony_judge(&t, &found), 0);
+        if (found.n > 0)
+                sightings_review_report(&sightings, policy, &requester);
         for (size_t i = 0; i < found.n; i++)
                 cr_assert_geq(sightings_add(&sightings, policy, &requester, &found.list[i]), 0);
         const Sighting *s = sightings_fail_monitor(&sightings, &t, now);
@@ -658,4 +660,21 @@ Test(sightings, once_the_clone_is_undefined_only_a_running_domain_is_protected) 
         stop("web2");
         list(true);
         expect_allowed("node2", "web2");
+}
+
+Test(sightings, a_member_gets_its_new_node_before_that_has_joined) {
+        cr_assert(monitor_passes(ALL));
+        configure(WEB "Nodes=web1=node1 web2=node2 web3=node4");
+        expect_refused("node4", "web3", "the domain web3 is the node node3");
+        cr_expect(monitor_passes(NODE1 DIRECT(2, "node2")));
+        expect_allowed("node4", "web3");
+}
+
+Test(sightings, a_domain_that_loses_its_label_is_forgotten) {
+        configure(WEB "Members=metadata:web\nNodes=web1=node1 web2=node2 web3=node3");
+        create("web4", 4);
+        COPY_STRING(domains[find("web4")].labels, "web");
+        cr_assert_not(monitor_passes(ALL DIRECT(4, "node4")));
+        COPY_STRING(domains[find("web4")].labels, "");
+        cr_expect(monitor_passes(ALL));
 }
