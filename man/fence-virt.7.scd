@@ -359,7 +359,7 @@ A cluster asks for a node, and the host ends a domain. Two witnesses check that 
   for *fence-virtctl status*, and after a _monitor_ of any agent.
 
 While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status_ fail for that domain, the device's _monitor_ fails, and
-*fence-virtctl* prints the cure.
+*fence-virtctl* prints the cure. If independent hosts share a multicast address, another one may answer the monitor, so watch the status of each.
 
 [[ *Seen*
 :< *Usual cause*
@@ -372,11 +372,11 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 :  web2 runs here or on a connected host, or is undefined
 
 An objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. It only refuses, and never changes a pair.
-It counts only from a requester that may fence the domain. Should one be wrong, run _rm /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
+It counts only from a requester that may fence the domain. Should one be wrong, run _rm -f /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
 each host.
 
 The host does not know a device's _pcmk\_host\_map_. So a wrong map fails only at the fence: if _Nodes=_ gives the node to another member, or if a
-monitor of the last ten minutes has shown the domain to be another node.
+monitor of the last ten minutes has shown the domain to be another node. For that, our agent must have named the node; see *fence_virt*(8).
 
 Without evidence, a fence proceeds. The witnesses do not see:
 

@@ -36,7 +36,7 @@
 #define CREATE_FILES \
         "systemd-tmpfiles --create fence-virt.conf\nsystemctl restart fence-virt-gate.path fence-virt-start.path " EXECUTOR_UNIT
 #define FORGET_NODE_USERS "rm " EXEC_RUN_DIR "/" NODE_USERS_NAME " && systemctl restart fence-virt-exec"
-#define FORGET_SIGHTINGS  "rm " SIGHTINGS_PATH " && systemctl restart fence-virt-exec"
+#define FORGET_SIGHTINGS  "rm -f " SIGHTINGS_PATH " && systemctl restart fence-virt-exec"
 #define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
 #define CONFIRMATION_RISK "a wrong confirmation lets its guests run twice, which destroys their data"

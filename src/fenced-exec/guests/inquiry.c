@@ -253,6 +253,11 @@ Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest 
         return i;
 }
 
+void inquiry_take_report(Inquiry *i, const Announcement *report) {
+        if (i->unrecorded)
+                request_take_report(i->unrecorded, report->report, report->opened_usec);
+}
+
 Inquiry *inquiry_free(Inquiry *i) {
         if (!i)
                 return NULL;

@@ -5,6 +5,7 @@
  * is looked up here, and on the peers that have it according to the inventory. The other peers are not asked: they all hear the request,
  * and one that is slow would delay the answer of each. */
 
+#include "guests/announcement.h"
 #include "guests/callback-rule.h"
 #include "protocol/extension.h"
 #include "request/pipeline.h"
@@ -19,6 +20,8 @@ typedef struct Finding {
 /* done: inquiry_finding() is no longer pending. It is not called if that is so at once, nor before this returns. NULL if out of memory. */
 Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest *request,
         const Extension *extension, uint64_t deadline_usec, void (*done)(void *userdata), void *userdata);
+/* For a monitor, right after inquiry_new(). Only one host will answer it, but any may have a domain that the report is about. */
+void inquiry_take_report(Inquiry *inquiry, const Announcement *report);
 /* Accepts NULL, returns NULL. */
 Inquiry *inquiry_free(Inquiry *inquiry);
 

@@ -302,8 +302,8 @@ static CopyFacts *find_facts(const MulticastRequest *m, const MulticastCopy *cop
         return f;
 }
 
-void multicast_look_up(
-        MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension) {
+void multicast_look_up(MulticastRequests *all, const MulticastCopy *copy, Policy *policy,
+        const Extension *extension, const Announcement *report) {
         MulticastRequest *m = find_request(all, copy);
 
         if (!m || copy->arrival_usec <= m->committed_usec || find_facts(m, copy))
@@ -322,6 +322,8 @@ void multicast_look_up(
                 .identify.process.pidfd = -1 };
         if (!f->inquiry)
                 return;
+        if (report)
+                inquiry_take_report(f->inquiry, report);
         if (find_outsider(all, copy))
                 f->place = REQUESTER_OUTSIDE;
         else if (backends_have_peers(&dispatcher->backends) &&

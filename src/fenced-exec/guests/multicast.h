@@ -4,6 +4,7 @@
 /* What the copies of one multicast request share: the facts for callback-rule.h, and the guest's addresses. Each copy has a session of its
  * own. A request that this host leaves unanswered gets one audit record, once no further copy has come. */
 
+#include "guests/announcement.h"
 #include "guests/callback-rule.h"
 #include "identity/identify.h"
 #include "protocol/extension.h"
@@ -59,9 +60,10 @@ void multicast_supersede(MulticastRequests *all, const MulticastCopy *copy);
 /* Call this for a copy that the limits have admitted. -ENOMEM. */
 int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy);
 
-/* With LocalGuestsOnly=no: begins to gather the facts, unless an earlier copy with the same rights has. Never calls the handler before it returns. */
-void multicast_look_up(
-        MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension);
+/* With LocalGuestsOnly=no: begins to gather the facts, unless an earlier copy with the same rights has. Never calls the handler before it returns.
+ * report: that of a monitor, or NULL. */
+void multicast_look_up(MulticastRequests *all, const MulticastCopy *copy, Policy *policy,
+        const Extension *extension, const Announcement *report);
 
 /* Unless the step is CALLBACK_WAIT, call it only once for a copy. With a step other than CALLBACK_NOW, the copy needs no audit record.
  * In the result, is_sole is also set if an earlier round's callback has failed, since no other host has answered that. */

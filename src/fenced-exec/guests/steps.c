@@ -86,11 +86,21 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         return delivered;
 }
 
+/* NULL unless the request is a monitor with a report. */
+static const Announcement *find_report(const Session *session) {
+        const Request *wire = &session->handshake.request;
+        const Announcement *a =
+                wire->action == ACTION_MONITOR ? polls_find_announcement(session, wire->seqno) : NULL;
+
+        return a && a->report ? a : NULL;
+}
+
 static const char *submit_request(Session *session) {
         const Request *wire = &session->handshake.request;
         Announcement *a =
                 action_has_target(wire->action) ? polls_find_announcement(session, wire->seqno) : NULL;
-        RequestedNode node = { .is_target = session->extension.kind == EXTENSION_NODE };
+        RequestedNode node = { .is_target = session->extension.kind == EXTENSION_NODE,
+                .is_from_guest = true };
 
         COPY_STRING(node.name, node.is_target ? session->extension.node : a ? a->announced.node : "");
         if (a && a->announced.kind == EXTENSION_ANNOUNCE_POLLS && session->format == FORMAT_FRAME)
@@ -98,10 +108,9 @@ static const char *submit_request(Session *session) {
         if (request_new_for_node(session->guests->dispatcher, &session->request, &node, session->policy,
                     on_answer, session, &session->context) < 0)
                 return "out of memory";
-        a = wire->action == ACTION_MONITOR ? polls_find_announcement(session, wire->seqno) : NULL;
-        if (a && a->report)
-                request_take_report(session->context, a->report,
-                        clock_usec(CLOCK_REALTIME) - (now_monotonic() - a->opened_usec));
+        const Announcement *report = find_report(session);
+        if (report)
+                request_take_report(session->context, report->report, report->opened_usec);
         return NULL;
 }
 
@@ -257,7 +266,8 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         if (may_reach_other_hosts(session)) {
                 const MulticastCopy copy = session_copy(session);
 
-                multicast_look_up(&session->guests->multicast, &copy, session->policy, &session->extension);
+                multicast_look_up(&session->guests->multicast, &copy, session->policy, &session->extension,
+                        find_report(session));
                 return accept_requester(session);
         }
         switch (identify(&session->identify, policy_uses_labels(session->policy), deadline, &reason)) {

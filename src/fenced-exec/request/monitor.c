@@ -270,7 +270,7 @@ static bool hear_witnesses(RequestContext *request) {
 void request_take_report(RequestContext *request, const char *text, uint64_t usec) {
         assert(request->fence.action == ACTION_MONITOR && !request->report);
         request->report = malloc(sizeof(*request->report));
-        request->report_usec = usec;
+        request->report_usec = clock_usec(CLOCK_REALTIME) - (now_monotonic() - usec);
         if (request->report)
                 *request->report = node_report_parse(text);
 }

@@ -119,7 +119,8 @@ Objection request_find_objection(
                 request->node.is_target,
                 witnesses_take_lookup(
                         dispatcher, &(WitnessedLookup){ &domain, result->lookups, result->n_asked,
-                                            result->records, result->n_records }) };
+                                            result->records, result->n_records }),
+                request->node.is_from_guest };
         const Sighting *s = sightings_object(&dispatcher->sightings, &target, clock_usec(CLOCK_REALTIME));
         Reason reason;
 

@@ -100,12 +100,13 @@ int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initi
 typedef struct RequestedNode {
         char name[WIRE_TARGET_MAX + 1]; /* "": nothing */
         bool is_target; /* the request has this name instead of a domain's, and a list has those of the nodes */
+        bool is_from_guest; /* rather than from an operator or a peer */
 } RequestedNode;
 
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
         Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
 
-/* Gives a monitor that has just been created the text of its agent's report. usec: see Testimony. */
+/* Gives a monitor that has just been created the text of its agent's report. usec: all of its answers are later (CLOCK_MONOTONIC). */
 void request_take_report(RequestContext *request, const char *text, uint64_t usec);
 
 /* For a list or monitor request: finds the reply that it would get, and writes no audit record. */

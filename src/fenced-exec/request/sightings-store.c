@@ -124,9 +124,13 @@ static int on_written(sd_event_source *source, const siginfo_t *si, void *userda
         return 0;
 }
 
+static bool is_due(const SightingsStore *store) {
+        return store->sightings && store->sightings->has_changed &&
+               event_now(store->event) >= store->retry_usec;
+}
+
 void sightings_store_save(SightingsStore *store) {
-        if (!store->sightings || !store->sightings->has_changed || store->child ||
-                event_now(store->event) < store->retry_usec)
+        if (store->child || !is_due(store))
                 return;
         store->pid = child_fork(-1);
         if (store->pid == 0)
@@ -145,7 +149,7 @@ void sightings_store_done(SightingsStore *store) {
         store->child = sd_event_source_disable_unref(store->child);
         if (was_writing)
                 child_kill(store->pid);
-        if (was_writing || (store->sightings && store->sightings->has_changed))
+        if (was_writing || is_due(store))
                 (void) write_file(store);
         *store = (SightingsStore){};
 }

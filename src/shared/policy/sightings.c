@@ -253,7 +253,9 @@ static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t no
                 return false;
         if (s->kind == SIGHTING_ELSEWHERE)
                 return target->stop.counts_as_off && !has_run_since(s, &target->stop);
-        return s->kind == SIGHTING_NOT_NODE ? has_node(s, target->node) : means_other_node(s, target);
+        if (s->kind == SIGHTING_NOT_NODE)
+                return target->node[0] ? has_node(s, target->node) : target->is_from_guest;
+        return means_other_node(s, target);
 }
 
 const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec) {

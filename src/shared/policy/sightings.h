@@ -108,6 +108,7 @@ typedef struct SightingTarget {
         const char *node; /* that the requester means, or "" */
         bool by_names; /* this host has translated that node */
         DomainStop stop;
+        bool is_from_guest; /* without a node, it means the one that the configuration takes the domain for */
 } SightingTarget;
 
 /* The sighting that forbids a request for this target, or NULL. It is valid until the table changes. */

@@ -678,3 +678,11 @@ Test(sightings, a_domain_that_loses_its_label_is_forgotten) {
         COPY_STRING(domains[find("web4")].labels, "");
         cr_expect(monitor_passes(ALL));
 }
+
+Test(sightings, a_guest_that_names_no_node_means_the_one_of_the_pair) {
+        see_exchange();
+        SightingTarget target = { domain_of("web3"), "", .is_from_guest = true };
+        cr_expect(sightings_object(&sightings, &target, now));
+        target.is_from_guest = false;
+        cr_expect_not(sightings_object(&sightings, &target, now));
+}
