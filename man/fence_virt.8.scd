@@ -133,6 +133,7 @@ only if the address accepts a connection within a second.
 If corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are. The agent gets the nodes from *corosync-cmapctl*. It asks
 each that is a neighbor on the first link by ARP or neighbor discovery, and by a ping that no router forwards, and waits up to 0.3 seconds for their answers.
 The monitor fails if the host finds a contradiction; see "Which domain is the node" in *fence-virt*(7). On the command line, the agent reports only with *-N*.
+It reports nothing while *crm_node*(8) has another name for this node than corosync, as between a reload with new names and Pacemaker's restart.
 
 # A NODE WITHOUT A NETWORK
 

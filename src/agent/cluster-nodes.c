@@ -10,6 +10,7 @@
 
 #include <assert.h>
 #include <poll.h>
+#include <strings.h>
 
 /* A neighbor answers within a millisecond, so only a node that is down or drops pings costs the whole time. */
 #define RESEND_USEC (100 * USEC_PER_MSEC)
@@ -134,6 +135,21 @@ static void fill_report(Probes *probes, NodeReport *report) {
         }
 }
 
+/* corosync takes new names at a reload, but Pacemaker keeps the old ones until it restarts. */
+static bool has_pacemaker_other_name(const ClusterMap *map, uint64_t deadline_usec) {
+        _cleanup_(subprocess_done)
+                Subprocess pacemaker = { "crm_node", (const char *const[]){ "crm_node", "--name", NULL },
+                        .input = "", .deadline_usec = deadline_usec, .watch = -1 };
+
+        if (subprocess_run(&pacemaker) != 0)
+                return false;
+        pacemaker.output[strcspn(pacemaker.output, "\n")] = '\0';
+        for (const ClusterNode *node = map->nodes; node < map->nodes + map->n; node++)
+                if (node->is_self && node->name[0])
+                        return strcasecmp(node->name, pacemaker.output) != 0;
+        return false;
+}
+
 static void gather(const void *userdata, size_t index, void *result) {
         _cleanup_(subprocess_done) Subprocess cmap = { "corosync-cmapctl", .input = "",
                 .deadline_usec = now_monotonic() + MAP_USEC, .watch = -1 };
@@ -143,7 +159,7 @@ static void gather(const void *userdata, size_t index, void *result) {
                 return;
         const ClusterMap map = cluster_map_parse(cmap.output);
         /* Debian's default configuration has one node, called node1. */
-        if (map.n < 2)
+        if (map.n < 2 || has_pacemaker_other_name(&map, cmap.deadline_usec))
                 return;
         for (; probes.n < map.n; probes.n++)
                 probes.list[probes.n].node = &map.nodes[probes.n];
