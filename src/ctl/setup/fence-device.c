@@ -74,29 +74,32 @@ static const char *name_of(const HostMapEntry *e) {
         return e->name ? e->name : e->uuid;
 }
 
-/* A map cannot have them, but the host finds them by their names. */
-static void add_labelled_domains(const Membership *m, HostMap *map) {
-        const ConfWords *members = &m->group.words[GROUP_MEMBERS];
+typedef enum Labelled { LABELLED_ALL, LABELLED_WITH_PAIR } Labelled;
+
+/* The host finds them by their names, so a printed map needs only those with a pair. */
+static void add_labelled_domains(const Membership *m, const GroupFile *g, Labelled which, HostMap *map) {
+        const ConfWords *members = &g->words[GROUP_MEMBERS];
 
         for (size_t i = 0; i < members->n; i++)
                 for (size_t k = 0; policy_word_is_label(members->list[i].text) && k < m->domains.n; k++) {
                         const Domain *d = &m->domains.list[k];
-                        const Identity id = { .name = d->name, .uuid = d->uuid };
+                        const char *node =
+                                group_file_node(g, (Identity){ .name = d->name, .uuid = d->uuid });
 
                         if (!policy_word_matches(
                                     members->list[i].text, &(PolicyDomain){ d->name, d->uuid, d->labels }) ||
-                                has_domain(map, d->uuid) || has_domain(map, d->name))
+                                has_domain(map, d->uuid) || has_domain(map, d->name) ||
+                                (which == LABELLED_WITH_PAIR && !node))
                                 continue;
                         map->list = must(reallocarray(map->list, map->n + 1, sizeof(*map->list)));
-                        map->list[map->n++] =
-                                (HostMapEntry){ group_file_node(&m->group, id), d->name, d->uuid };
+                        map->list[map->n++] = (HostMapEntry){ node, d->name, d->uuid };
                 }
 }
 
 int fence_device_check(Membership *m) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
 
-        add_labelled_domains(m, &map);
+        add_labelled_domains(m, &m->group, LABELLED_ALL, &map);
         for (size_t i = 0; i < map.n; i++) {
                 const char *node = host_map_node(&map.list[i]);
 
@@ -169,6 +172,7 @@ static const char *find_uuid(const Membership *m, const HostMapEntry *e) {
 static char *format_map(const Membership *m, const GroupFile *g, const NetworkEndpoint *e) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
+        add_labelled_domains(m, g, LABELLED_WITH_PAIR, &map);
         for (size_t i = 0; i < map.n && map_needs_uuids(m, e); i++) {
                 const char *uuid = find_uuid(m, &map.list[i]);
 
@@ -434,7 +438,7 @@ static void put_transports(json_object *parent, const Membership *m, Naming on_c
 static bool may_have_three_nodes(const Membership *m, const GroupFile *g) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
-        add_labelled_domains(m, &map);
+        add_labelled_domains(m, &m->group, LABELLED_ALL, &map);
         return map.n >= 3;
 }
 
