@@ -27,7 +27,7 @@ struct InboundRequest {
         PeerBackend *peer;
         PeerCall call;
         Query *query;
-        bool survey; /* see TaskRequest */
+        bool survey, macs; /* see TaskRequest */
         bool ready_due;
         NodeClaim claim; /* of a lookup */
         char target[DOMAIN_NAME_SIZE];
@@ -141,11 +141,12 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 memcpy(event.name, result->domain->name, sizeof(event.name));
                 memcpy(event.uuid, result->domain->uuid, sizeof(event.uuid));
                 memcpy(event.labels, result->domain->labels, sizeof(event.labels));
+                event.n_records = inbound->macs ? (uint32_t) result->n_records : 0;
         }
         /* Only the error: the asking host says what follows from it. */
         if (result->domain || result->outcome == RESOLVE_UNREACHABLE)
                 ellipsize(event.message, sizeof(event.message), "%s", result->last_error);
-        peer_write_result(inbound->peer, &inbound->call, &event);
+        peer_write_list(inbound->peer, &inbound->call, &event, result->records, NULL);
         inbound_free(inbound);
 }
 
@@ -241,13 +242,14 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
         if (!message_get_query(m, &query))
                 return -EBADMSG;
         inbound->survey = message_get_extension(m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
+        inbound->macs = message_get_extension(m, PEER_TAG_MACS, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) query.kind,
                 .trace = message_get_trace(m),
                 .target = query.kind == WORKER_JOB_LIST ? NULL : query.target,
                 .labels = query.labels ||
                           (query.kind == WORKER_JOB_LIST && policy_uses_labels(dispatcher->rules.policy)),
                 .survey = inbound->survey,
-                .macs = message_get_extension(m, PEER_TAG_MACS, &(uint8_t){ 0 }, 0) > 0,
+                .macs = inbound->macs,
                 .lock_start = query.lock_start,
                 .fence = message_get_fence(m),
                 .deadline_usec =

@@ -334,7 +334,7 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .survey = request->survey,
-                .macs = request->macs && request->kind == WORKER_JOB_LIST,
+                .macs = request->macs,
                 .fence = request->fence,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind,
