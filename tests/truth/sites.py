@@ -44,7 +44,7 @@ def complete_fence(state, host):
 
 
 def confirm(rng, state, host):
-    status, output = rng.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'off')
+    status, output = rng.choice(others(state, host)).run('fence-virtctl', 'host', host.name, 'confirm-off')
     return None if status else output
 
 
