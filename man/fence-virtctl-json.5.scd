@@ -244,6 +244,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *no-requester*
 	a group's requesters reach no listener
 
+*source-missing*
+	a guest of the group asks over TCP or multicast, but _Sources=_ has neither its key nor its address
+
 *wrong-node*, *node-ambiguous*
 	the running cluster has shown that a node is another domain than configured; guests name nodes, and a name cannot be translated
 

@@ -31,6 +31,7 @@ ctl_sources = files(
         'health/rules/images.c',
         'health/rules/imported.c',
         'health/rules/judge.c',
+        'health/rules/key-sources.c',
         'health/rules/listeners.c',
         'health/rules/lost-peers.c',
         'health/rules/member-problems.c',

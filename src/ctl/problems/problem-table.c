@@ -48,6 +48,8 @@
         ", and loads no change while a file is rejected"
 #define RESTRICT_KEY    "chown -h {owner}: {subject}\nchmod 0600 {subject}\n" RELOAD_OR_RESTART
 #define REPLACE_CHANNEL "replace the channel, then shut {subject} down and start it"
+#define CHANNELS_OR_SOURCES \
+        "if the fence device uses channels, give each member one with fence-virtctl add. Over TCP and multicast a bridge port gives no rights, so the group needs "
 #define RESTART_DEVICE \
         "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
 #define CORRECT_HOST_MAP \
@@ -122,6 +124,14 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{member} has no connected channel, and cannot reach a network listener here",
                 "unless the guests ask another host, enable the socket of their transport: tcp, multicast or vsock",
                 "systemctl enable --now {unit}" },
+        [PROBLEM_SOURCE_MISSING] = { "source-missing", FAIL_OR(REQUEST), "group {subject} denies the requests that {requester} sends over {transport}",
+                "Sources= has neither its key {key} nor its address. If no fence device sends such requests any more, \"touch " GROUP_FILES_DIR "\" ends this problem" },
+        /* These have no commands, since other clusters may have the same key. */
+        [PROBLEM_ANY_NEEDS_KEY] = { "any/needs-key", FAIL,
+                .cure = CHANNELS_OR_SOURCES "Sources=key:{key}, or the guests' addresses if other guests have that key too. "
+                        "To let every holder of the key fence the group, run: fence-virtctl add {group:q} {word:q} --key={key:q}{options}" },
+        [PROBLEM_ANY_NEEDS_SOME_KEY] = { "any/needs-some-key", FAIL,
+                .cure = CHANNELS_OR_SOURCES "the guests' key or addresses in Sources=. After the next monitor of the device, the status names the key; for all keys, run: fence-virtctl key list" },
 
         /* The findings of GetHealth. org.fencevirt1(5) describes {detail} and {hint}. */
         [PROBLEM_CONFIGURATION_REJECTED] = { "configuration-rejected", FAIL, "the old configuration is in force", "{detail}",
@@ -787,7 +797,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_WEAK_HASH] = { "any/weak-hash", WARN(NONE),
                 .cure = "upgrade the agent in the guest, or see MinimumHash= in fence-virt.conf(5)" },
         [PROBLEM_ANY_NO_GROUP] = { "any/no-group", WARN(NONE),
-                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise put the guest into one group with the domain, or its key into Sources= of {which_group}, using fence-virtctl add" },
+                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise use fence-virtctl add: put the key of the guest into Sources= of {which_group}, or, if it has a channel or vsock, the guest into that group" },
         [PROBLEM_ANY_NO_ACTION] = { "any/no-action", WARN(NONE), .cure = "if the cluster needs that action, add it to Actions= of the group, and reload" },
         [PROBLEM_ANY_PROTECTED] = { "any/protected", WARN(NONE), .cure = "if {target} may be fenced, take it out of Never= in " CONFDIR "/fence-virt.conf, and reload" },
         [PROBLEM_ANY_UNKNOWN_NODE] = { "any/unknown-node", WARN(NONE),

@@ -74,6 +74,8 @@ typedef struct
         json_object *removed_keys; /* as from removed_keys_put(), or NULL */
         uint64_t
                 changed_usec; /* the last change of a group's file, or of their directory (CLOCK_REALTIME) */
+        const char
+                *only_key; /* the name of the key for guests, or NULL unless the executor has exactly one */
 } ConfigurationFacts;
 
 /* What is left if fence_virtd's key has no file. */

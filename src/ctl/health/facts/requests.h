@@ -6,6 +6,9 @@
 #include "audit/cause.h"
 #include "health/facts/units.h"
 
+/* Pacemaker repeats a failed monitor much sooner. */
+#define MONITOR_USEC (10 * 60 * USEC_PER_SEC)
+
 typedef enum RequestOutcome {
         REQUEST_SERVED, /* it was allowed. If it has failed after that, it has a cause */
         REQUEST_DENIED,

@@ -2,6 +2,7 @@
 
 /* The devices of the members on this host: their channels, and the TPMs that a fence would empty. */
 
+#include "health/rules/key-sources.h"
 #include "health/rules/requesters.h"
 #include "health/rules/rules.h"
 
@@ -69,7 +70,8 @@ static void add_channel_problem(
 
         if (!fault->is_failure)
                 problem_set_warning(p, LIMIT_NONE);
-        if (p->n_commands > 0)
+        if (p->n_commands > 0 ||
+                (fault->key == PROBLEM_CHANNEL_MISSING && key_source_offer(f, member->group, p)))
                 return;
         if (fault->key == PROBLEM_CHANNEL_NOT_LIVE && member_channel_awaits_power_off(member))
                 problem_amend(p, PROBLEM_ANY_CHANNEL_PENDING, "member", member->name);

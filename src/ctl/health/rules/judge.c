@@ -36,6 +36,7 @@ static const RuleRow rules[] = {
         { judge_start_obstacles, SCOPE_HOST },
         { judge_requesters, SCOPE_HOST },
         { judge_channels, SCOPE_HOST },
+        { judge_key_sources, SCOPE_HOST },
         { judge_network, SCOPE_HOST },
         { judge_requests, SCOPE_HOST },
         { judge_groups, SCOPE_HOST },

@@ -2,6 +2,7 @@
 
 #include "health/rules/requesters.h"
 #include "health/rules/imported.h"
+#include "health/rules/key-sources.h"
 #include "health/rules/rules.h"
 
 static bool has_stopped_network_listener(const HostFacts *f) {
@@ -115,7 +116,7 @@ static void add_lack_of_channel(const HostFacts *f, const Requesters *found, Pro
                 problem_amend(p, PROBLEM_ANY_CHANNEL_PENDING, "member", mute->name);
         else if (mute->domain.link == LINK_DISCONNECTED)
                 problem_amend(p, PROBLEM_NO_REQUESTER_DISCONNECTED, "member", mute->name);
-        else
+        else if (!key_source_offer(f, mute->group, p))
                 problem_command_add(p, mute->group, mute->name);
 }
 
@@ -160,7 +161,7 @@ void requesters_judge_site(const HostFacts *f, Problems *all) {
                         group->has_network_sources ? PROBLEM_NO_REQUESTER_NETWORK : PROBLEM_NO_REQUESTER,
                         &found, all);
                 const char *word = facts_member_word(f, found.mute);
-                if (!group->has_network_sources && word)
+                if (!group->has_network_sources && !key_source_offer(f, group->name, p) && word)
                         problem_command_add(p, group->name, word);
                 if (!streq(found.mute->host, f->executor.host))
                         p->host = must(strdup(found.mute->host));

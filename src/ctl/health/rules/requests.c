@@ -11,9 +11,7 @@
 #include <assert.h>
 #include <strings.h>
 
-/* Pacemaker repeats a failed monitor much sooner. */
-#define MONITOR_USEC (10 * 60 * USEC_PER_SEC)
-#define DOCTOR_USEC  (3600 * USEC_PER_SEC)
+#define DOCTOR_USEC (3600 * USEC_PER_SEC)
 /* An agent sends a copy from each of its addresses, and only one is served. */
 #define COPIES_USEC (3 * USEC_PER_SEC)
 

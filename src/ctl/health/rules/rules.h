@@ -22,6 +22,7 @@ Rule judge_hook, judge_logs; /* hook.c */
 Rule judge_host_loss, judge_power_hosts, judge_power_checks; /* host-loss.c */
 Rule judge_images; /* images.c */
 Rule judge_imported; /* imported.c */
+Rule judge_key_sources; /* key-sources.c */
 Rule judge_listeners; /* listeners.c */
 Rule judge_members; /* member-problems.c */
 Rule judge_network; /* network.c */

@@ -105,10 +105,37 @@ static uint64_t find_last_change(const GroupFiles *groups) {
         return last_usec;
 }
 
+typedef struct GuestKeys {
+        const char *name; /* of the last one */
+        size_t n;
+        Gathering *gathering;
+} GuestKeys;
+
+static int count_guest_key(const char *path, const char *name, void *userdata) {
+        GuestKeys *keys = userdata;
+
+        if (streq(name, "amqp") || streq(strrchr(name, '.') ?: "", ".next"))
+                return 0;
+        keys->name = gathering_copy(keys->gathering, name);
+        keys->n++;
+        return 0;
+}
+
+/* The executor's copy of its configuration has every key that it has loaded, and the names of its credentials. */
+static const char *find_only_key(Gathering *g) {
+        GuestKeys keys = { .gathering = g };
+
+        if (conf_each_file(LAST_GOOD_CONF_DIR "/keys", ".key", count_guest_key, &keys) < 0 ||
+                conf_each_file(LAST_GOOD_CONF_DIR "/keys", ".credential", count_guest_key, &keys) < 0)
+                return NULL;
+        return keys.n == 1 ? keys.name : NULL;
+}
+
 void gather_host_files(Gathering *g) {
         const HookReport hook = hook_report_read(DIR_HOOK_RUN);
 
         g->facts.configuration.changed_usec = find_last_change(&g->facts.configuration.groups);
+        g->facts.configuration.only_key = find_only_key(g);
         g->facts.hook = hook.state;
         COPY_STRING(g->facts.later_hook_script, hook.later_script);
         read_channels_conf(g);
