@@ -29,8 +29,8 @@ Sources=key:web
 	  domains.*
 	- _metadata:LABEL_: every domain with this label, see METADATA.
 
-	Members may fence each other if the host identifies the requesting domain: on a channel, over vsock, or by its bridge
-	port (_LocalGuestsOnly=_ in *fence-virt.conf*(5)).
+	Members may fence each other on a channel or over vsock, where the host can prove which domain asks. Over TCP and multicast,
+	a member needs its key or address in _Sources=_.
 
 *Sources=*
 	Further requesters that may fence the members. One matching entry suffices:
@@ -38,8 +38,8 @@ Sources=key:web
 	- _key:NAME_: the request is signed with this key, see *fence-virt-keys*(5).
 	- _192.168.122.11_, _192.168.122.0/24_, _2001:db8::/64_: the requester has this address, and any valid key. A prefix
 	  must have no host bits set. Addresses can be spoofed, so prefer _key:NAME_.
-	- _cid:N_: the requester's vsock context identifier.
-	- A UUID: the requesting domain, identified as above.
+	- _cid:N_: the requester's vsock context identifier. With _<cid auto='yes'/>_, another domain can get it at its next start, so use the UUID.
+	- A UUID: the requesting domain, on a channel or over vsock.
 
 *Actions=*
 	Any of _off on reboot status list_. Default: all. _monitor_ needs no entry: it succeeds if the requester may power

@@ -41,12 +41,8 @@ Empty fields are omitted.
 	The requester's address; on channels, its domain name.
 
 *FENCE_SOURCE_UUID*, *FENCE_SOURCE_PORT*
-	The requesting domain, if identified; and over TCP and multicast, its bridge port. With _LocalGuestsOnly=no_, neither has
-	given the requester any right.
-
-*FENCE_SOURCE_FILTER*
-	The requesting domain is uncertain, so only the key counted: its port (_none_) or another port of the bridge
-	(_partial_) lacks the _clean-traffic_ filter.
+	The requesting domain, if identified; and over TCP and multicast, its bridge port. Over those two, neither gives
+	the requester any right, and a neighbour may have spoofed its address.
 
 *FENCE_KEY*, *FENCE_KEY_FILE*, *FENCE_PROTOCOL*
 	The signing key's name (_web_) and file (_web_ or _web.next_), and the protocol: _fx2_ or _v1_.

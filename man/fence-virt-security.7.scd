@@ -16,7 +16,7 @@ _tests_).
 . Prefer channels, which need neither key nor network.
 . Otherwise use one FX2-only key per cluster, and rotate it when a guest leaves or was compromised.
 . Protect critical domains with _Never=_.
-. Use multicast only with _clean-traffic_ on every bridge port, and TCP only on an address that only guests can reach.
+. Use multicast and TCP only on a network that only guests can reach. libvirt's _clean-traffic_ filter keeps those from spoofing addresses.
 . Review refusals with *journalctl -t fence-virt -p warning*.
 
 # UNAUTHENTICATED CLIENT
@@ -78,7 +78,8 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 
 *Can*
 
-- do everything that the policy grants to the key, until it is removed and the executor reloaded.
+- do everything that the policy grants to the key, until it is removed and the executor reloaded. For
+  _/etc/cluster/fence_xvm.key_ and for credentials, that takes a restart.
 - impersonate other holders of the key, and the host to them.
 - fence at a low rate, since the limits stop only storms. Two misused keys can exhaust the host's limit, delaying a third.
 - consume a transport's CPU share by using many addresses, or over multicast exhaust another key holder's rate limit.
@@ -87,8 +88,8 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 - take over another guest's address, and with it the rights of a group that lists this address.
 - without a Linux bridge, pass _LocalGuestsOnly=yes_ from another machine on the link, by taking the MAC address of a local guest.
 - on a NAT network that masquerades multicast, have the host connect to port 1024 or above of a neighbour.
-- from a bridge port without the _clean-traffic_ filter, pose as a neighbour that is hung or drops packets, even a filtered
-  one. The audit record then names the neighbour, with _FENCE_SOURCE_FILTER_.
+- from a bridge port without a filter, pose as a neighbour that is hung or drops packets. The audit record then names the neighbour.
+  fence-virt does not check filters, whose rules a restart of _nftables.service_ deletes.
 
 *Cannot*
 
@@ -96,7 +97,7 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 - fence a domain listed in _Never=_.
 - block the fence of another domain by a report. But a machine on the cluster's link can pose as a copy of a stopped guest, and so block its fence. From
   another host, that takes the guest's MAC address. On the same host it takes its IP address too, or that alone until corosync has noticed the loss. The _clean-traffic_ filter prevents that for guests.
-- obtain the rights of a neighbour's domain, which apply only while every port is filtered.
+- obtain the rights of a neighbour's domain: only a channel or vsock gives those.
 
 # GUEST ON A CHANNEL
 

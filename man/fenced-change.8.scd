@@ -80,7 +80,7 @@ authorizes requests as usual, with the names and labels in libvirt's files.
 - _reboot_ does the same, and the restart waits for libvirt; see STARTS in *fenced-gate*(8).
 - _status_, _list_ and the questions of other hosts are answered from the files and the process table. _monitor_ succeeds.
   *fence-virtctl* reports that libvirt is down, and counts no member as fenceable, since some fences need libvirt.
-- Guests are still identified by their channel, CID or bridge port, but no port counts as protected against spoofing.
+- Guests are still identified by their channel, CID or bridge port.
 
 The following requests need libvirt. They wait for a hung libvirt until their deadline, and then fail with the reason:
 

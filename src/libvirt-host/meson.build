@@ -38,7 +38,7 @@ writes_dep = declare_dependency(dependencies: [domain_files_dep, storage_dep], l
 foreach name, library : {
         'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
                 [domain_files_dep, libvirt, dependency('threads')]],
-        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/filter-xml.c', 'channel/socket-access.c',
+        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c',
                 'channel/unit-name.c'], [libacl, xml_dep]],
         'gate': [['gate/gate.c', 'gate/held-disks.c'], [systemd_client_dep, domain_files_dep, policy_dep, storage_dep]],
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Fuzzes the parsers for route, neighbour, link and port replies. A name must be terminated, non-empty and taken from
+/* Fuzzes the parsers for route, neighbour, link and FDB replies. A name must be terminated, non-empty and taken from
  * the input, and a failed parse must leave the output unchanged. */
 
 #include <string.h>
@@ -20,11 +20,6 @@ static void check_name(const char *name, const Answer *a) {
         size_t n = strnlen(name, IFNAMSIZ);
 
         check(n > 0 && n < IFNAMSIZ && memmem(a->bytes, a->size, name, n));
-}
-
-static bool on_port(const char *name, void *userdata) {
-        check_name(name, userdata);
-        return true;
 }
 
 static void check_link(const Answer *a) {
@@ -61,7 +56,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 memcpy(copy, data, size);
         check_link(&a);
         check_others(&a);
-        check(netlink_parse_ports(a.bytes, a.size, 5, on_port, &a) <= 1);
         free(copy);
         return 0;
 }

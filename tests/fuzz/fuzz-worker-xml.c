@@ -26,7 +26,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         (void) fuzz_write("web1.img", "", 0);
         (void) domain_xml_cid(xml);
         check(domain_xml_interfaces(xml, (DomainInterface[WORKER_MACS_MAX]){}) <= WORKER_MACS_MAX);
-        (void) filter_xml_is_clean(xml);
         check(!domain_xml_any_port(xml, check_port, NULL));
         labels_from_metadata(xml, labels);
         check(fuzz_is_printable(labels, sizeof(labels)) && labels_flaw(labels) != LABELS_UNREAD);

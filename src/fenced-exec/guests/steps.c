@@ -223,8 +223,6 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
                 return refuse_open(session, neighbour_outcome_reason(NEIGHBOUR_WRONG_INTERFACE));
         if (!session->keyless && !replay_is_fresh(guests->replay, bytes))
                 return refuse_open(session, "replayed packet");
-        /* Only FX2 shows that the guest at that address has sent the request. */
-        session->identify.is_address_unproven = origin->is_masqueraded && !session->handshake.fx2;
         if (session->format == FORMAT_MULTICAST) { /* also if a limit refuses it */
                 const MulticastCopy copy = session_copy(session);
 
@@ -351,12 +349,9 @@ static const char *verify_commit(Session *session) {
 }
 
 static const char *identify_and_submit(Session *session) {
-        const Dispatcher *dispatcher = session->guests->dispatcher;
         const char *reason = NULL;
 
-        switch (identify_late(&session->identify,
-                policy_uses_labels(session->policy) || policy_uses_labels(dispatcher->rules.policy),
-                session->request.deadline_usec, &reason)) {
+        switch (identify_late(&session->identify, session->request.deadline_usec, &reason)) {
         case IDENTIFY_OK:
                 return submit_request(session);
         case IDENTIFY_PENDING:

@@ -6,8 +6,6 @@
 #include "basic/names.h"
 #include "identity/callback-client.h"
 #include "ipc/callback-protocol.h"
-#include "policy/port-rule.h"
-#include "request/listing.h"
 
 /* --- the port cache --- */
 
@@ -66,28 +64,12 @@ const char *port_cache_find(const PortCache *p, const char *name) {
 
 /* --- the port scan --- */
 
-enum { NAMES_SHOWN = 800 }; /* bytes */
-
-static bool can_spoof(const WorkerRecord *record, void *userdata) {
-        return !record->is_protected;
-}
-
 static void on_listed(const QueryResult *result, void *userdata) {
         PortScan *s = userdata;
-        char names[NAMES_SHOWN];
 
         s->query = NULL;
-        if (result->n_answered == 0)
-                return;
-        port_cache_replace(&s->ports, result->records, result->n_records);
-        list_names(result->records, result->n_records, can_spoof, NULL, names, sizeof(names));
-        if (names[0] && !s->logged)
-                log_notice(
-                        "LocalGuestsOnly=yes: these domains can spoof the addresses of others on their bridge, "
-                        "so requests from it get no per-domain rights. To change that, give them the "
-                        "filter clean-traffic with IP=: %s",
-                        names);
-        s->logged = true;
+        if (result->n_answered > 0)
+                port_cache_replace(&s->ports, result->records, result->n_records);
 }
 
 /* No request depends on the result, so a failure is not retried. */
@@ -123,7 +105,7 @@ void port_scan_loaded(PortScan *s) {
         const Settings *now = s->dispatcher->rules.settings;
 
         s->query = query_free(s->query);
-        s->scanned = s->logged = false;
+        s->scanned = false;
         if (now->tcp_local_only || (now->multicast_local_only && access(CALLBACK_SOCKET_PATH, F_OK) == 0))
                 port_scan_in_use(s);
 }
@@ -230,35 +212,10 @@ static NeighbourOutcome find_neighbour(const Identify *i, const Requester *peer,
         return neighbour_find(&i->all->kernel, peer->family, peer->address, peer->interface, ret);
 }
 
-static bool is_clean(const char *name, void *userdata) {
-        const QueryResult *result = userdata;
-
-        for (size_t k = 0; k < result->n_records; k++)
-                if (streq(result->records[k].port, name))
-                        return true;
-        return false;
-}
-
-/* NULL if the port identifies the requester, otherwise the value for FENCE_SOURCE_FILTER. */
-static const char *check_spoofing(const Identify *i, QueryResult *result) {
-        static const char *const filters[] = {
-                [PORT_PROVES_NOTHING] = "none", [PORT_PARTLY_FILTERED] = "partial", [PORT_IDENTIFIES] = NULL
-        };
-        PortFacts facts = { .is_local_only = i->local_only,
-                .is_address_unproven = i->is_address_unproven,
-                .is_clean = is_clean(i->port.name, result) };
-
-        if (port_proof(&facts) == PORT_PARTLY_FILTERED)
-                facts.are_all_clean =
-                        neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
-        return filters[port_proof(&facts)];
-}
-
 static void on_port(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
         Requester *requester = i->requester;
         const Lookup *domain = result->domain;
-        QueryResult copy = *result;
 
         i->query = NULL;
         if (result->outcome != RESOLVE_FOUND || domain->power != POWER_ON) {
@@ -272,12 +229,7 @@ static void on_port(const QueryResult *result, void *userdata) {
                 port_scan_learn(&i->all->ports, i->port.name, domain->uuid);
         else
                 port_cache_learn(&i->all->macs, i->port.name, domain->uuid);
-        const char *filter = check_spoofing(i, &copy);
-        if (filter) {
-                COPY_STRING(requester->filter, filter);
-                memcpy(requester->likely_uuid, domain->uuid, sizeof(requester->likely_uuid));
-        } else
-                requester_set_domain(requester, domain->name, domain->uuid, domain->labels);
+        memcpy(requester->likely_uuid, domain->uuid, sizeof(requester->likely_uuid));
         i->done(NULL, i->userdata);
 }
 
@@ -311,13 +263,12 @@ static void on_hinted_mac(const QueryResult *result, void *userdata) {
         i->done(found ? NULL : "no running domain has the MAC address", i->userdata);
 }
 
-static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+static IdentifyStatus query_port(Identify *i, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = neighbour_has_port(&i->port) ? WORKER_JOB_IDENTIFY_PORT
                                                                            : WORKER_JOB_IDENTIFY_MAC,
                 .trace = i->trace,
                 .target = i->port.name,
                 .domain = port_cache_find(port_cache_of(i), i->port.name),
-                .labels = labels,
                 .deadline_usec = deadline_usec };
 
         if (i->is_hint)
@@ -335,7 +286,7 @@ static IdentifyStatus take_neighbour(
                 return port->is_tap ? IDENTIFY_OK : IDENTIFY_REFUSED;
         if (neighbour_has_port(port))
                 memcpy(i->requester->port, port->name, sizeof(i->requester->port));
-        return query_port(i, i->labels, i->deadline_usec, ret_reason);
+        return query_port(i, i->deadline_usec, ret_reason);
 }
 
 static int on_neighbour_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -378,11 +329,10 @@ static IdentifyStatus await_neighbour(Identify *i, const char **ret_reason) {
                        : IDENTIFY_PENDING;
 }
 
-static IdentifyStatus find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+static IdentifyStatus find_port(Identify *i, uint64_t deadline_usec, const char **ret_reason) {
         Neighbour port = {};
         NeighbourOutcome outcome = find_neighbour(i, i->requester, &port);
 
-        i->labels = labels;
         i->deadline_usec = deadline_usec;
         if (outcome == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
                 return await_neighbour(i, ret_reason);
@@ -398,7 +348,7 @@ IdentifyStatus identify_is_guest(Identify *i, uint64_t deadline_usec) {
         const char *reason;
 
         i->is_hint = true;
-        return find_port(i, false, deadline_usec, &reason);
+        return find_port(i, deadline_usec, &reason);
 }
 
 /* --- all transports --- */
@@ -418,7 +368,7 @@ IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const 
         i->local_only = identify_is_local_only(i->all, i->format);
         if (i->local_only) {
                 port_scan_in_use(&i->all->ports);
-                return find_port(i, labels, deadline_usec, ret_reason);
+                return find_port(i, deadline_usec, ret_reason);
         }
         return is_frame || i->format == FORMAT_VSOCK ? start_query(i, &request, on_domain, ret_reason)
                                                      : IDENTIFY_OK;
@@ -470,14 +420,14 @@ const char *identify_check_port(Identify *i, int fd) {
                          "bridge, or MAC address: another domain may be faking it";
 }
 
-IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+IdentifyStatus identify_late(Identify *i, uint64_t deadline_usec, const char **ret_reason) {
         if (i->local_only)
                 return requester_uuid(i->requester)[0] ? IDENTIFY_OK
-                                                       : query_port(i, labels, deadline_usec, ret_reason);
+                                                       : query_port(i, deadline_usec, ret_reason);
         if (i->port.port == 0)
                 return IDENTIFY_OK;
         uint64_t until_usec = event_now(i->all->dispatcher->event) + LIKELY_DOMAIN_USEC;
         IdentifyStatus status =
-                query_port(i, false, until_usec < deadline_usec ? until_usec : deadline_usec, ret_reason);
+                query_port(i, until_usec < deadline_usec ? until_usec : deadline_usec, ret_reason);
         return status == IDENTIFY_REFUSED ? IDENTIFY_OK : status;
 }

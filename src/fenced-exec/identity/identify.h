@@ -7,8 +7,8 @@
  *   vsock            the CID
  *   tcp, multicast   the bridge port that leads to the guest's address, or without a Linux bridge its MAC address
  *
- * A domain identified by its port gets its rights only with LocalGuestsOnly=yes, and if no domain on that bridge can spoof
- * addresses. Otherwise it is the likely requester: it appears in the audit record, and its requests end when it is fenced.
+ * A port gives no rights: a neighbour can spoof the address, and we cannot see whether a filter prevents that. Its domain is only the likely
+ * requester, which appears in the audit record, and whose requests end when it is fenced.
  *
  * A datagram does not teach the kernel its sender's MAC address. A callback would, but would also take the request from the guest's own host.
  * So fenced-callback first connects to a port on which nothing listens. */
@@ -46,14 +46,13 @@ void port_cache_learn(PortCache *p, const char *name, const char *uuid);
 /* The UUID of the domain, or NULL. Valid until the next change. */
 const char *port_cache_find(const PortCache *p, const char *name);
 
-/* Maps bridge ports to domains before requests need that for LocalGuestsOnly=. After each load of the settings, logs
- * once which domains can spoof addresses. */
+/* Maps bridge ports to domains before requests need that for LocalGuestsOnly=. */
 
 typedef struct PortScan {
         Dispatcher *dispatcher;
         PortCache ports;
         struct Query *query;
-        bool scanned, logged; /* since settings were loaded */
+        bool scanned; /* since settings were loaded */
 } PortScan;
 
 /* Call after loading the settings. Scans if LocalGuestsOnly= is on for a transport in use. */
@@ -82,13 +81,11 @@ typedef struct Identify {
         RequestFormat format;
         PeerProcess process; /* FORMAT_FRAME only; owns the pidfd */
         bool domain_required; /* the request is unsigned: refuse if no domain is found */
-        bool is_address_unproven; /* another guest may have named it, so its domain gets no rights */
         Requester *requester; /* receives the result */
         Trace trace;
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
         bool is_hint; /* see identify_is_guest() */
-        bool labels;
         uint64_t deadline_usec;
         struct NeighbourWait *wait; /* for the guest's MAC address */
         Neighbour port; /* zero if not known yet */
@@ -107,7 +104,7 @@ typedef enum IdentifyStatus {
 /* Is LocalGuestsOnly= on for this format? */
 bool identify_is_local_only(const Identities *all, RequestFormat format);
 
-/* At Open. labels: also fetch the domain's labels. */
+/* At Open. labels: also fetch those of the domain at a channel or CID. */
 IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 /* True if LocalGuestsOnly=yes refuses a datagram for the interface on which it has arrived. */
@@ -131,6 +128,6 @@ bool identify_is_same_peer(const Identify *i, int fd);
 const char *identify_check_port(Identify *i, int fd);
 
 /* At Commit, after identify_check_port(): identifies the domain if that was not possible at Open. */
-IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+IdentifyStatus identify_late(Identify *i, uint64_t deadline_usec, const char **ret_reason);
 
 void identify_done(Identify *i);

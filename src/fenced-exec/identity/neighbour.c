@@ -172,24 +172,6 @@ bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64
         return true;
 }
 
-bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
-        bool (*is_known)(const char *name, void *userdata), void *userdata) {
-        _cleanup_free_ void *answer = malloc(RTNETLINK_BUFFER_SIZE);
-        RtnetlinkRequest request;
-        size_t size;
-        int r = 1;
-
-        if (!answer || !kernel->ask)
-                return false;
-        netlink_request_ports(&request, bridge);
-        for (const struct nlmsghdr *q = &request.h; r > 0; q = NULL) {
-                r = kernel->ask(q, answer, &size, kernel->userdata);
-                if (r >= 0)
-                        r = netlink_parse_ports(answer, size, bridge, is_known, userdata);
-        }
-        return r == 0;
-}
-
 const char *neighbour_outcome_reason(NeighbourOutcome outcome) {
         static const char *const reasons[_NEIGHBOUR_OUTCOME_MAX] = {
                 [NEIGHBOUR_UNKNOWN] =

@@ -51,10 +51,6 @@ NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const
 /* True if the kernel says that the port no longer exists. A tap device vanishes with its QEMU. */
 bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neighbour);
 
-/* True if `is_known` returns true for every bridge port that is up. False on any error. */
-bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
-        bool (*is_known)(const char *name, void *userdata), void *userdata);
-
 /* How long ago the bridge with this name has last got a frame from the MAC address. False if it has no such entry, or has it on a tap.
  * A BridgeWitness, whose userdata is a NeighbourKernel. */
 bool neighbour_find_age(const char *bridge, const struct ether_addr *mac, uint64_t *ret_usec, void *kernel);
@@ -76,9 +72,6 @@ void netlink_request_named_link(RtnetlinkRequest *request, const char *name);
 /* Requests the bridge port of a MAC address. vlan: 0 for a bridge without VLAN filtering. */
 void netlink_request_fdb(
         RtnetlinkRequest *request, uint32_t bridge, const uint8_t mac[static MAC_SIZE], uint16_t vlan);
-
-/* Requests the ports of a bridge. The reply is a multipart dump. */
-void netlink_request_ports(RtnetlinkRequest *request, uint32_t bridge);
 
 typedef struct NeighbourReply {
         bool usable; /* the entry is resolved or static */
@@ -105,8 +98,3 @@ typedef struct FdbReply {
 int netlink_parse_neighbour(const void *bytes, size_t size, NeighbourReply *ret);
 int netlink_parse_link(const void *bytes, size_t size, LinkReply *ret);
 int netlink_parse_fdb(const void *bytes, size_t size, FdbReply *ret);
-
-/* Parses one part of the port dump, and calls `is_known` for each port that is up and can therefore send. 1: more parts
- * follow. 0: done, and all ports are known. -ENOENT: a port is unknown. -EINTR: the ports changed during the dump. */
-int netlink_parse_ports(const void *bytes, size_t size, uint32_t bridge,
-        bool (*is_known)(const char *name, void *userdata), void *userdata);

@@ -15,7 +15,6 @@
 #include "qemu/procfs.h"
 #include "sources/evaluate.h"
 #include "sources/files.h"
-#include "sources/filters.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -279,44 +278,12 @@ static void add_record(Job *job, const WorkerRecord *record) {
         job->records[job->result.n_records++] = *record;
 }
 
-static void add_clean_port(const char *port, void *userdata) {
-        WorkerRecord record = {};
-
-        if (strlen(port) >= sizeof(record.port))
-                return;
-        COPY_STRING(record.port, port);
-        add_record(userdata, &record);
-}
-
-static bool is_listed(const Job *job, const char *port) {
-        for (size_t i = 0; i < job->result.n_records; i++)
-                if (streq(job->records[i].port, port))
-                        return true;
-        return false;
-}
-
-/* Lists the clean ports of the host if the requester's is one of them. */
-static void list_clean_ports(Libvirt *libvirt, Job *job, virDomainPtr requester) {
-        _cleanup_free_ char *xml = libvirt_xml_unless_stuck(libvirt, requester, 0, NULL);
-
-        if (xml && !domain_xml_has_filter(xml))
-                return;
-        libvirt_each_clean_port(libvirt, job, requester, add_clean_port, job);
-        if (!is_listed(job, job->input.target))
-                job->result.n_records = 0;
-}
-
 int libvirt_identify_port(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
-        int r = identify_by_definition(&o, (DefinitionMatch){ has_port }, NO_PORT);
-        /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
-        if (r <= 0 || !libvirt->connection)
-                return r;
-        list_clean_ports(libvirt, job, o.domain);
-        return 0;
+        return identify_by_definition(&o, (DefinitionMatch){ has_port }, NO_PORT);
 }
 
 typedef struct PortListing {
@@ -338,18 +305,9 @@ static bool add_port(const char *port, void *userdata) {
         return false;
 }
 
-static void mark_clean_port(const char *port, void *userdata) {
-        Job *job = userdata;
-
-        for (size_t i = 0; i < job->result.n_records; i++)
-                if (streq(job->records[i].port, port))
-                        job->records[i].is_protected = true;
-}
-
 /* Only this host's QEMU domains have ports on its bridges. */
 int libvirt_list_ports(Libvirt *libvirt, Job *job) {
         PortListing listing = { .job = job };
-        virDomainPtr filtered = NULL;
 
         if (libvirt->proof_method == PROOF_BY_PIDFD) {
                 int r = libvirt_list_domains(libvirt, job, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
@@ -362,14 +320,9 @@ int libvirt_list_ports(Libvirt *libvirt, Job *job) {
                         libvirt_xml_unless_stuck(libvirt, libvirt->listed.domains[i], 0, NULL);
 
                 listing.domain = libvirt->listed.domains[i];
-                if (!xml)
-                        continue;
-                (void) domain_xml_any_port(xml, add_port, &listing);
-                if (!filtered && domain_xml_has_filter(xml))
-                        filtered = listing.domain;
+                if (xml)
+                        (void) domain_xml_any_port(xml, add_port, &listing);
         }
-        if (filtered)
-                libvirt_each_clean_port(libvirt, job, filtered, mark_clean_port, job);
         job->result.result = WORKER_OK;
         return 0;
 }

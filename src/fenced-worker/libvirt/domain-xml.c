@@ -2,7 +2,6 @@
 
 #include "libvirt/domain-xml.h"
 #include "basic/xml.h"
-#include "channel/filter-xml.h"
 
 #include <netinet/ether.h>
 
@@ -74,18 +73,4 @@ size_t domain_xml_interfaces(const char *xml, DomainInterface ret[static WORKER_
                 n++;
         }
         return n;
-}
-
-static bool take_any(const char *value, void *userdata) {
-        return true;
-}
-
-bool domain_xml_has_filter(const char *xml) {
-        return any_value(xml, "/domain/devices/interface/filterref/@filter", take_any, NULL);
-}
-
-bool filter_xml_is_clean(const char *xml) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr document = xml_parse(xml, strlen(xml));
-
-        return filterref_is_clean(xml_first(xmlDocGetRootElement(document), "/filterbinding/filterref", ""));
 }

@@ -22,9 +22,3 @@ typedef struct DomainInterface {
 
 /* Also for a stored definition. Returns how many it has found. */
 size_t domain_xml_interfaces(const char *xml, DomainInterface ret[static WORKER_MACS_MAX]);
-
-/* True if an interface names an nwfilter, of any kind. */
-bool domain_xml_has_filter(const char *xml);
-
-/* filterref_is_clean() for an nwfilter binding. No other filter is trusted. */
-bool filter_xml_is_clean(const char *xml);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "channel/channel.h"
-#include "channel/filter-xml.h"
 
 #include <ctype.h>
 #include <libxml/parser.h>
@@ -198,10 +197,6 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
                 channels->has_vsock = true;
         if (is_element(device, "tpm") && is_volatile_tpm(device))
                 channels->has_volatile_tpm = true;
-        if (is_element(device, "interface") &&
-                (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
-                filterref_is_clean(xml_child(device, "filterref")))
-                channels->has_filter = true;
         if (is_element(device, "channel"))
                 target = find_element(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))

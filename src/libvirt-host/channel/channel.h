@@ -37,7 +37,6 @@ typedef struct Channels {
         bool has_controller; /* for virtio channels, with a free port */
         /* The other ways in which the host can tell that a request is this domain's: */
         bool has_vsock;
-        bool has_filter; /* a bridge port with clean-traffic and a fixed address */
         bool has_volatile_tpm; /* libvirt deletes its state when a transient domain stops */
 } Channels;
 

@@ -26,7 +26,6 @@ AuditRecord fence_request_record(const FenceRequest *request, AuditKind kind, co
                 .source = requester->source,
                 .source_uuid = requester_uuid(requester),
                 .source_port = requester->port,
-                .source_filter = requester->filter,
                 .key = requester->key,
                 .key_file = requester->key_file,
                 .protocol = requester->protocol,
@@ -72,5 +71,5 @@ bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static
 bool requester_is_valid(const Requester *r) {
         return IS_TEXT(r->transport) && IS_TEXT(r->source) && IS_TEXT(r->key) && IS_TEXT(r->key_file) &&
                IS_TEXT(r->protocol) && IS_TEXT(r->uuid) && IS_TEXT(r->name) && IS_TEXT(r->labels) &&
-               IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
+               IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->unused);
 }

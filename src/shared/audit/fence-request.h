@@ -34,11 +34,10 @@ typedef struct Requester {
 
         char unknown[160]; /* why the requester's domain cannot be identified; the request will fail */
 
-        /* these grant nothing: the bridge port and, unless it proves the requester, the domain attached to it and the
-         * filter status */
+        /* these grant nothing: the bridge port, and the domain attached to it */
         char port[16];
         char likely_uuid[DOMAIN_UUID_SIZE];
-        char filter[8];
+        char unused[8]; /* stored files and peer messages have this field */
 } Requester;
 
 typedef struct FenceRequest {

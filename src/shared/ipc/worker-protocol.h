@@ -53,8 +53,7 @@ typedef enum WorkerJobKind {
         WORKER_JOB_IDENTIFY_PROCESS,
         /* Finds the running domain with the vsock CID `subject` */
         WORKER_JOB_IDENTIFY_CID,
-        /* Finds the running domain attached to the host interface `target`. If libvirt protects that interface against
-         * spoofing, also returns a record for each protected interface */
+        /* Finds the running domain attached to the host interface `target` */
         WORKER_JOB_IDENTIFY_PORT,
         /* Finds the running domain with the MAC address `target`, which is twelve hexadecimal digits */
         WORKER_JOB_IDENTIFY_MAC,
@@ -243,7 +242,7 @@ typedef enum WorkerState {
         WORKER_STATE_SHUTOFF = 5,
 } WorkerState;
 
-/* A domain in a list, or with LIST_PORTS, IDENTIFY_PORT and RESOLVE one of its interfaces. The flags are 0 or 1. */
+/* A domain in a list, or with LIST_PORTS and RESOLVE one of its interfaces. The flags are 0 or 1. */
 typedef struct WorkerRecord {
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
@@ -254,16 +253,14 @@ typedef struct WorkerRecord {
         uint8_t transient; /* with HAS_PEERS or CHECK_CHANGE */
         uint8_t ungated; /* between hosts: the sender's groups cannot fence it */
 
-        char port
-                [WORKER_PORT_SIZE]; /* IDENTIFY_PORT sets only this. RESOLVE: the bridge of the interface, or "" */
-        uint8_t is_protected; /* that port, against spoofing */
+        char port[WORKER_PORT_SIZE]; /* RESOLVE: the bridge of the interface, or "" */
         struct ether_addr macs[WORKER_MACS_MAX]; /* those that are unused are zero */
 } WorkerRecord;
 
 static_assert(sizeof(ActReport) >= sizeof(ResolveReport) && sizeof(ActReport) >= sizeof(BackendReport),
         "see WorkerEvent");
 static_assert(sizeof(WorkerGrant) == 16, "see IPC_VERSION");
-static_assert(sizeof(WorkerRecord) == 490, "see IPC_VERSION");
+static_assert(sizeof(WorkerRecord) == 489, "see IPC_VERSION");
 /* i386 pads these less. */
 static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerJob) == 1536, "see IPC_VERSION");
 static_assert(_Alignof(uint64_t) < 8 || sizeof(WorkerEvent) == 752, "see IPC_VERSION");

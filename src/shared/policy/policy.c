@@ -302,6 +302,11 @@ bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         return p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW;
 }
 
+/* Only a channel or a CID proves a domain. A peer of 0.8.0 also forwards the one that it has found at a bridge port. */
+static bool has_proven_domain(const Requester *requester) {
+        return *requester->uuid && requester->family != AF_INET && requester->family != AF_INET6;
+}
+
 void policy_add_groups_of_requester(const Policy *p, const Requester *requester, PolicyGroupSet *groups) {
         const bool *prefix_used = requester->family == AF_INET ? p->prefix_used : p->prefix6_used;
         unsigned n_bits = requester->family == AF_INET ? 32 : 128;
@@ -311,7 +316,7 @@ void policy_add_groups_of_requester(const Policy *p, const Requester *requester,
                 (void) snprintf(text, sizeof(text), "key:%s", requester->key);
                 (void) add_groups(&p->sources, text, groups);
         }
-        if (wire_is_uuid(requester->uuid)) {
+        if (has_proven_domain(requester) && wire_is_uuid(requester->uuid)) {
                 policy_uuid_text(requester->uuid, text);
                 (void) add_groups(&p->sources, text, groups);
                 (void) add_groups_of_domain(&p->members,
@@ -380,7 +385,7 @@ static Verdict check_requester(const Policy *p, const Requester *requester, Acti
                 return explain_verdict(VERDICT_ALLOW, ret_reason, "", "null touches no domain");
         if (!action_has_target(action) && action != ACTION_LIST)
                 return explain_verdict(VERDICT_DENY, ret_reason, "", "unknown action");
-        if (!*requester->key && !*requester->uuid)
+        if (!*requester->key && !has_proven_domain(requester))
                 return explain_verdict(VERDICT_DENY, ret_reason, "",
                         "the requester has neither a key nor a verified domain");
         if (p->n_groups == 0) {

@@ -28,5 +28,5 @@ bool requester_is_link_local(const Requester *r);
 bool requester_same_address(const Requester *a, const Requester *b);
 
 /* Parses a requester in the syntax of Sources=, for policy queries only, never for a real request. Accepts at most one
- * key:NAME, one address or cid:N, and one UUID, which counts as a verified domain. Sets *reason with -EINVAL. */
+ * key:NAME, one address or cid:N, and one UUID, which counts as a verified domain without an address. Sets *reason with -EINVAL. */
 int requester_parse(const char *words, Requester *ret, const char **reason);

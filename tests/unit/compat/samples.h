@@ -45,7 +45,7 @@ static const FenceRequest sample_request = {
                 .labels = "a b",
                 .port = "vnet1",
                 .likely_uuid = SAMPLE_UUID(3),
-                .filter = "none" },
+                .unused = "none" },
 };
 
 static const WorkerEvent sample_result = {

@@ -36,7 +36,7 @@ static void expect_requester(const Requester *r, const Requester *want) {
         cr_expect_str_eq(r->unknown, want->unknown);
         cr_expect_str_eq(r->port, want->port);
         cr_expect_str_eq(r->likely_uuid, want->likely_uuid);
-        cr_expect_str_eq(r->filter, want->filter);
+        cr_expect_str_eq(r->unused, want->unused);
 }
 
 Test(node_users, each_keeps_its_fields) {

@@ -72,31 +72,7 @@ Test(channel_device, channels_that_do_not_work_are_recognised) {
         cr_expect(parse("<controller type='virtio-serial' index='0'/>").has_controller);
 }
 
-#define NIC(source, filter, parameter) \
-        "<interface><source " source "/><filterref filter='" filter "'>" parameter "</filterref></interface>"
-#define FIXED_IP "<parameter name='IP' value='10.0.0.1'/>"
-
-Test(channel_device, only_a_vsock_device_or_a_filter_with_a_fixed_address_identifies_a_guest) {
-        static const struct {
-                const char *devices;
-                bool has_vsock, has_filter;
-        } table[] = {
-                { "<vsock model='virtio'/>", true, false },
-                { "<!-- <vsock model='virtio'/> -->", false, false },
-                { NIC("bridge='br0'", "clean-traffic", FIXED_IP), false, true },
-                { NIC("network='default'", "clean-traffic-gateway", FIXED_IP), false, true },
-                { NIC("bridge='br0'", "clean-traffic", ""), false, false },
-                { NIC("bridge='br0'", "clean-traffic", "<parameter name='MAC' value='x'/>"), false, false },
-                { NIC("bridge='br0'", "clean-traffic-mine", FIXED_IP), false, false },
-                { NIC("bridge='br0'", "allow-dhcp", FIXED_IP), false, false },
-                { NIC("dev='eth0'", "clean-traffic", FIXED_IP), false, false },
-                { "<interface><source bridge='br0'/></interface>", false, false },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Channels c = parse(table[i].devices);
-
-                cr_expect_eq(c.has_vsock, table[i].has_vsock, "row %zu", i);
-                cr_expect_eq(c.has_filter, table[i].has_filter, "row %zu", i);
-        }
+Test(channel_device, a_vsock_device_is_noticed) {
+        cr_expect(parse("<vsock model='virtio'/>").has_vsock);
+        cr_expect_not(parse("<!-- <vsock model='virtio'/> -->").has_vsock);
 }

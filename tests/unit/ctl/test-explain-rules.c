@@ -138,8 +138,8 @@ Test(explain_rules, sources_are_cited_if_the_executor_matches_them, .init = scra
                 Requester requester;
 
                 cr_assert_eq(requester_parse(rows[i][1], &requester, &(const char *){ NULL }), 0);
-                requester_set_domain(
-                        &requester, "outsider", UUID, ""); /* an address alone is always denied */
+                if (!*requester.key) /* an address alone is always denied */
+                        COPY_STRING(requester.key, "outsider");
                 cr_assert_eq(group_files_load(scratch_path("groups.d"), &files), 0);
                 cite_source(&all, files.list, rows[i][1]);
                 cr_expect_eq(all.n > 0,

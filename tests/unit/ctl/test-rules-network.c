@@ -122,13 +122,37 @@ static SeenRequest *refuse_web1(void) {
         return see(FENCE_CAUSE_NOT_LOCAL, UNIT_MULTICAST, "br0", MAC1, 60);
 }
 
-/* The group has no Sources=, and each guest has the filter. */
-static void identify_by_port(void) {
+/* The members have no channels, and are to fence each other over TCP. */
+static void omit_sources(void) {
         (void) use_bridge(UNIT_TCP);
         fixture.groups[0].has_network_sources = false;
-        fixture.settings.tcp_local_only = true;
-        web1->domain.live.has_filter = web2->domain.live.has_filter = true;
-        link_of("vnet1")->is_clean = link_of("vnet2")->is_clean = PRESENCE_YES;
+        write_group("web", "Members=web1 web2");
+}
+
+/* As after an upgrade from 0.8.0, which has served it for its bridge port. */
+static SeenRequest *see_monitor(const char *key) {
+        SeenRequest *request = see(FENCE_CAUSE_NONE, UNIT_TCP, "br0", MAC1, 60);
+
+        request->action = "monitor";
+        request->target = "";
+        request->key = key;
+        return request;
+}
+
+static SeenRequest *monitor_beside_channels(void) {
+        omit_sources();
+        listen_on(UNIT_SERIAL);
+        for (DomainFacts **d = (DomainFacts *[]){ &web1->domain, &web2->domain, NULL }; *d; d++) {
+                (*d)->live.has_channel = (*d)->stored.has_channel = true;
+                (*d)->link = LINK_CONNECTED;
+        }
+        return see_monitor("default");
+}
+
+static SeenRequest *deny_monitor(SeenRequest *request) {
+        request->outcome = REQUEST_DENIED;
+        request->cause = FENCE_CAUSE_NO_GROUP;
+        return request;
 }
 
 /* clang-format off */
@@ -221,12 +245,21 @@ FINDS_NOTHING(another_cluster_uses_the_address, refuse_web1()->key = "db"; write
 FINDS_NOTHING(a_member_asks_for_another_cluster, refuse_web1()->target = "db1")
 FINDS_NOTHING(the_guest_of_another_host_is_refused, refuse_web1(); connect_peer(BACKEND_CLUSTER, PEER_UP); web1->host = "kvm2"; web1->domain = (DomainFacts){})
 
-/* A port in place of a channel */
-FINDS_NOTHING(clean_ports_identify_the_members, identify_by_port())
-FINDS(a_port_needs_local_guests_only, PROBLEM_NO_REQUESTER, FAILS, "its members", identify_by_port(); fixture.settings.tcp_local_only = false)
-FINDS(an_uplink_can_spoof, PROBLEM_NO_REQUESTER, FAILS, "its members", identify_by_port(); add_uplink()->is_clean = PRESENCE_NO)
-FINDS(another_guest_can_spoof, PROBLEM_CHANNEL_MISSING, FAILS, "web1", identify_by_port(); add_link("vnet9", LINK_TAP, "br0", NULL)->is_clean = PRESENCE_NO)
-FINDS_NOTHING(a_port_that_is_down_cannot_spoof, identify_by_port(); Link *uplink = add_uplink(); uplink->is_clean = PRESENCE_NO; uplink->is_up = false)
-FINDS_NOTHING(the_filters_are_hidden, identify_by_port(); f->network.n_links = 0)
+/* Guests on the network without Sources= */
+FINDS(a_port_gives_no_rights, PROBLEM_NO_REQUESTER, FAILS, "run: fence-virtctl add web web1 --key=web --no-channel", omit_sources(); see_monitor("web"))
+FINDS(a_denial_shows_the_key, PROBLEM_CHANNEL_MISSING, FAILS, "Sources=key:web", omit_sources(); deny_monitor(see_monitor("web")))
+FINDS(the_host_has_one_key, PROBLEM_NO_REQUESTER, FAILS, "Sources=key:lab", omit_sources(); f->configuration.only_key = "lab")
+FINDS(the_key_is_unknown, PROBLEM_NO_REQUESTER, FAILS, "fence-virtctl key list", omit_sources())
+FINDS(connected_hosts_need_the_same_source, PROBLEM_NO_REQUESTER, FAILS, "--no-channel --all-hosts", omit_sources(); see_monitor("web"); connect_peer(BACKEND_CLUSTER, PEER_UP))
+FINDS(the_group_has_another_key, PROBLEM_SOURCE_MISSING, FAILS, "--key=web", use_bridge(UNIT_TCP); see_monitor("web"))
+FINDS(the_device_does_not_use_the_channels, PROBLEM_SOURCE_MISSING, LIMITS, "web1 sends over tcp", monitor_beside_channels())
+FINDS(that_device_is_denied, PROBLEM_SOURCE_MISSING, LIMITS, "--key=default", deny_monitor(monitor_beside_channels()))
+FINDS(a_source_is_known_only_by_its_port, PROBLEM_SOURCE_MISSING, LIMITS, "10.0.0.1 sends", monitor_beside_channels()->uuid = WEB3; write_group("web", "Members=web1 web2\nSources=" WEB3))
+FINDS_NOTHING(the_group_has_the_key, use_bridge(UNIT_TCP); see_monitor("default"))
+FINDS_NOTHING(the_group_has_the_address, use_bridge(UNIT_TCP); see_monitor("web"); write_group("web", "Members=web1 web2\nSources=10.0.0.0/24"))
+FINDS_NOTHING(a_member_has_the_key_of_another_group, monitor_beside_channels(); write_group("db", "Members=db1\nSources=key:default"))
+FINDS_NOTHING(the_group_has_changed_to_channels, monitor_beside_channels(); f->configuration.changed_usec = NOW)
+FINDS_NOTHING(the_denied_device_is_gone, deny_monitor(monitor_beside_channels())->end_usec = NOW - 3600 * USEC_PER_SEC)
+FINDS_NOTHING(a_member_with_a_channel_tries_the_network, deny_monitor(monitor_beside_channels())->action = "list")
 
 /* clang-format on */

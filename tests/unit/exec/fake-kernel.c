@@ -98,26 +98,6 @@ static void answer_about_fdb(FakeKernel *k, const struct nlmsghdr *request, stru
         m->ndm_state = (uint16_t) or_else(k->fdb_state, NUD_REACHABLE);
 }
 
-/* One port in each part of the dump, then NLMSG_DONE in a part of its own. */
-static void answer_about_ports(FakeKernel *k, struct nlmsghdr *h) {
-        const char *usual[] = { k->port_name ? k->port_name : "vnet7" },
-                   **ports = k->ports[0] ? k->ports : usual;
-        unsigned n = 0, i = k->n_pieces++;
-        uint32_t master = FAKE_BRIDGE;
-
-        while (n < (k->ports[0] ? ELEMENTSOF(k->ports) : 1) && ports[n])
-                n++;
-        bool last = i + 1 == n;
-        struct ifinfomsg *m = rtnetlink_begin(h, i < n ? RTM_NEWLINK : NLMSG_DONE, sizeof(*m));
-        m->ifi_flags = last && k->port_down ? 0 : IFF_UP;
-        master += last && k->port_of_other;
-        h->nlmsg_flags = (uint16_t) (NLM_F_MULTI | (last && k->interrupted ? NLM_F_DUMP_INTR : 0));
-        if (i < n) {
-                rtnetlink_append(h, IFLA_IFNAME, ports[i], strlen(ports[i]) + 1);
-                rtnetlink_append(h, IFLA_MASTER, &master, sizeof(master));
-        }
-}
-
 /* Returns the error that the kernel replies with instead, or 0. */
 static int answer_one(FakeKernel *k, const struct nlmsghdr *request, struct nlmsghdr *h) {
         const struct ndmsg *neighbour = NLMSG_DATA(request);
@@ -145,15 +125,9 @@ static int answer_one(FakeKernel *k, const struct nlmsghdr *request, struct nlms
 int fake_kernel_ask(const struct nlmsghdr *request, void *answer, size_t *ret_size, void *userdata) {
         FakeKernel *k = userdata;
         struct nlmsghdr *h = answer;
-        int error = 0;
 
         k->n_asked++;
-        if (request && request->nlmsg_flags & NLM_F_DUMP)
-                k->n_pieces = 0;
-        if (request && !(request->nlmsg_flags & NLM_F_DUMP))
-                error = answer_one(k, request, h);
-        else
-                answer_about_ports(k, h);
+        int error = answer_one(k, request, h);
         if (error < 0)
                 ((struct nlmsgerr *) rtnetlink_begin(h, NLMSG_ERROR, sizeof(struct nlmsgerr)))->error =
                         error;

@@ -17,12 +17,10 @@ typedef struct FakeKernel {
         uint16_t neighbour_state, fdb_state;
         size_t mac_missing; /* bytes; MAC_SIZE: there is no attribute */
         const char *port_name;
-        const char *ports[4]; /* one per part of the dump; default: only the guest's port */
-        bool port_down, port_of_other, interrupted; /* the last of them */
         size_t cut; /* bytes cut from the end of every reply */
 
         /* what was asked */
-        unsigned n_asked, n_pieces;
+        unsigned n_asked;
         uint16_t asked_vlan; /* in the last FDB request; 0: none */
         uint32_t asked_scope; /* in the last route request; 0: none */
 } FakeKernel;

@@ -227,7 +227,6 @@ static bool is_down(void) {
 
 static void identify_port(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_NOT_FOUND);
-        bool clean = strncmp(j->target, "vnet", 4) == 0;
         unsigned i = j->kind == WORKER_JOB_IDENTIFY_MAC && strcmp(j->target, "525400010203") == 0 ? 3 : 0;
 
         (void) snprintf(e.message, sizeof(e.message), "it is no domain of ours");
@@ -235,17 +234,10 @@ static void identify_port(const WorkerJob *j) {
                 i >= 1 && i <= 4) {
                 e.result = WORKER_FOUND;
                 e.power = POWER_ON;
-                e.n_records = clean ? 4 : 0;
                 (void) snprintf(e.name, sizeof(e.name), "vm%u", i);
                 (void) snprintf(e.uuid, sizeof(e.uuid), UUID_BASE "%u", i);
         }
         send_event(&e);
-        for (i = 1; i <= e.n_records; i++) {
-                WorkerRecord r = {};
-
-                (void) snprintf(r.port, sizeof(r.port), "vnet%u", i);
-                send_bytes(&r, sizeof(r));
-        }
 }
 
 static void list_ports(const WorkerJob *j) {
@@ -254,7 +246,7 @@ static void list_ports(const WorkerJob *j) {
         e.n_records = 4;
         send_event(&e);
         for (unsigned i = 1; i <= 4; i++) {
-                WorkerRecord r = { .is_protected = i != 2 };
+                WorkerRecord r = {};
 
                 (void) snprintf(r.name, sizeof(r.name), "vm%u", i);
                 (void) snprintf(r.uuid, sizeof(r.uuid), UUID_BASE "%u", i);

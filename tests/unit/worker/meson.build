@@ -4,7 +4,6 @@ worker_tests = {
         'intent-file': [],
         'disk-search': ['tree.c'],
         'domain-xml': [],
-        'filters': [],
         'job': [],
         'mounts': [],
         'procfs': [],
@@ -12,6 +11,7 @@ worker_tests = {
         'qemu-process': [],
         'stale-marker': [],
         'storage': ['tree.c'],
+        'volumes': [],
         'worker': ['drive.c'],
 }
 # for tests/lab/storage

@@ -63,32 +63,6 @@ Test(domain_xml, ports_are_those_on_a_bridge) {
         }
 }
 
-#define BINDING(filter)                                                                                   \
-        "<filterbinding><owner><name>bob</name><uuid>e01096b9-ffe3-4416-857f-6ec46c467725</uuid></owner>" \
-        "<portdev name='vnet1'/><mac address='52:54:00:e0:10:96'/>" filter "</filterbinding>"
-#define MAC "<parameter name='MAC' value='52:54:00:e0:10:96'/>"
-#define IP  "<parameter name='IP' value='10.99.0.12'/>"
-
-Test(domain_xml, a_filter_is_clean_when_the_guest_has_no_choice) {
-        static const struct {
-                const char *xml;
-                bool is;
-        } rows[] = {
-                { BINDING("<filterref filter='clean-traffic'>" IP MAC "</filterref>"), true },
-                { BINDING("<filterref filter='clean-traffic-gateway'>" MAC IP "</filterref>"), true },
-                { BINDING("<filterref filter='clean-traffic'>" MAC "</filterref>"), false },
-                { BINDING("<filterref filter='clean-traffic'/>"), false },
-                { BINDING("<filterref filter='clean-traffic-mine'>" IP "</filterref>"), false },
-                { BINDING("<filterref filter='no-mac-spoofing'>" IP "</filterref>"), false },
-                { BINDING(IP), false },
-                { BINDING(""), false },
-                { "no xml", false },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
-                cr_expect_eq(filter_xml_is_clean(rows[i].xml), rows[i].is, "%zu", i);
-}
-
 Test(domain_xml, an_interface_has_its_address_and_its_bridge_or_network) {
         static const char xml[] =
                 "<domain><devices>"

@@ -42,7 +42,7 @@ static inline bool has_start_obstacle(const StartObstacles *o) {
 
 typedef struct DefinitionFacts {
         bool is_read;
-        bool has_channel, has_controller, has_vsock, has_filter, has_volatile_tpm; /* see Channels */
+        bool has_channel, has_controller, has_vsock, has_volatile_tpm; /* see Channels */
         const char *unserved, *flaw; /* likewise */
         StartObstacles obstacles; /* those of the stored one only if the live one has any, or is missing */
 } DefinitionFacts;

@@ -28,7 +28,6 @@ typedef struct Link { /* NOLINT(clang-analyzer-optin.performance.Padding): order
         bool has_ipv4, has_ipv6; /* an address other than a link-local one, which the agent does not use */
         bool snoops_without_querier;
         Presence has_joined; /* the multicast listener's group */
-        Presence is_clean; /* a bridge port; see PortFacts */
 } Link;
 
 /* Each is NULL if it has no rules for incoming packets, or was not read. */

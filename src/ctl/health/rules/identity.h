@@ -5,10 +5,10 @@
 
 #include "health/facts/facts.h"
 
-/* By its CID, or by its bridge port as port_proof() decides. For a stopped member, by its stored definition. */
+/* By its CID. For a stopped member, by its stored definition. */
 bool member_is_identified_without_channel(const HostFacts *f, const MemberFacts *member);
 
-/* It runs, but without a connected channel or such a way. with_peers: also if its own host says so. */
+/* It runs, but without a connected channel or vsock. with_peers: also if its own host says so. */
 bool member_is_mute(const HostFacts *f, const MemberFacts *member, bool with_peers);
 
 /* It runs without the channel of its definition, and without a controller to which that could be attached. */

@@ -37,7 +37,6 @@ static void read_definition(const HostFacts *f, const MemberFacts *member, xmlDo
                 .has_channel = channels_any(channels),
                 .has_controller = channels->has_controller,
                 .has_vsock = channels->has_vsock,
-                .has_filter = channels->has_filter,
                 .has_volatile_tpm = channels->has_volatile_tpm,
                 .unserved = channels->unserved,
                 .flaw = channels->flaw,

@@ -5,14 +5,9 @@
 #include "health/sources/links.h"
 #include "basic/netlink-dump.h"
 #include "basic/text-file.h"
-#include "channel/filter-xml.h"
 #include "health/sources/sources.h"
-#include "util/libvirt-file.h"
 
 #include <arpa/inet.h>
-
-/* libvirt's filter driver keeps the binding of each port there, which the worker reads through its API. */
-#define BINDING_DIR "/run/libvirt/nwfilter-binding"
 
 static LinkKind kind_of(const char *name) {
         static const char *const names[] = {
@@ -103,28 +98,6 @@ static void read_memberships(HostFacts *f) {
         }
 }
 
-static bool has_filtered_member(const HostFacts *f) {
-        for (size_t i = 0; i < f->n_members; i++)
-                if (f->members[i].domain.live.has_filter)
-                        return true;
-        return false;
-}
-
-static void read_filters(NetworkFacts *network) {
-        if (access(BINDING_DIR, R_OK | X_OK) < 0)
-                return;
-        for (size_t i = 0; i < network->n_links; i++) {
-                Link *port = &network->links[i];
-
-                if (port->master == 0)
-                        continue;
-                _cleanup_(xmlFreeDocp) xmlDocPtr status = libvirt_file_parse(BINDING_DIR, port->name);
-                const xmlNode *binding = xml_child(xmlDocGetRootElement(status), "filterbinding");
-                port->is_clean =
-                        filterref_is_clean(xml_child(binding, "filterref")) ? PRESENCE_YES : PRESENCE_NO;
-        }
-}
-
 /* Only root knows the members' interfaces, without which the rules would guess. */
 void gather_links(Gathering *g) {
         NetworkFacts *network = &g->facts.network;
@@ -139,6 +112,4 @@ void gather_links(Gathering *g) {
                 network->n_links = 0;
         if (facts_have_transport(&g->facts, UNIT_MULTICAST))
                 read_memberships(&g->facts);
-        if (has_filtered_member(&g->facts))
-                read_filters(network);
 }

@@ -446,7 +446,7 @@ static const Field forwarded_request_fields[] = {
         TEXT(ForwardedRequest, request.requester.labels),
         TEXT(ForwardedRequest, request.requester.port),
         TEXT(ForwardedRequest, request.requester.likely_uuid),
-        TEXT(ForwardedRequest, request.requester.filter),
+        TEXT(ForwardedRequest, request.requester.unused),
 };
 const Layout forwarded_request_layout = LAYOUT(forwarded_request_fields);
 

@@ -32,42 +32,14 @@ static void open_tcp(Fixture *f, Action action, const char *target, Call *c) {
         open_packet(f, f->bus, packet, sizeof(packet), f->host, c);
 }
 
-Test(local, only_a_domain_behind_a_filter_is_verified) {
-        static const struct {
-                const char *port, *target;
-                uint8_t reply;
-                const char *audited[3];
-                const char *neighbour; /* another port of the bridge */
-        } table[] = {
-                { "vnet3", "vm4", REPLY_SUCCESS, /* as the domain vm3 */
-                        { "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n",
-                                "FENCE_SOURCE_PORT=vnet3\n",
-                                "FENCE_REASON=group domains allows status\n" } },
-                { "vnet3", "vm2", REPLY_SUCCESS,
-                        { "FENCE_REASON=group web allows status\n" } }, /* by its key */
-                { "tap3", "vm4", REPLY_DENIED, /* domain not verified */
-                        { "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n",
-                                "FENCE_SOURCE_PORT=tap3\n", "FENCE_SOURCE_FILTER=none\n" } },
-                { "tap3", "vm2", REPLY_SUCCESS, { "FENCE_SOURCE_FILTER=none\n", "tcp, filter none)" } },
-                { "vnet3", "vm4", REPLY_SUCCESS, { "FENCE_REASON=group domains allows status\n" }, "vnet1" },
-                { "vnet3", "vm4", REPLY_DENIED, /* the neighbour could spoof this domain's address */
-                        { "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n",
-                                "FENCE_SOURCE_FILTER=partial\n" },
-                        "tap2" },
-                { "vnet3", "vm4", REPLY_DENIED, { "FENCE_SOURCE_FILTER=partial\n" }, "eth0" },
-        };
+Test(local, a_port_names_its_domain_but_gives_no_rights) {
         Fixture *f = local_fixture(LOCAL);
 
-        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                kernel.port_name = kernel.ports[0] = table[i].port;
-                kernel.ports[1] = table[i].neighbour;
-                cr_expect_eq(request(f, ACTION_STATUS, table[i].target), table[i].reply, "%zu", i);
-                for (size_t k = 0; k < 3 && table[i].audited[k]; k++)
-                        cr_expect(audited(f, table[i].audited[k]), "%zu: no %s", i, table[i].audited[k]);
-                bool doubted =
-                        table[i].port[0] == 't' || (table[i].neighbour && table[i].neighbour[0] != 'v');
-                cr_expect_eq(audited(f, "FENCE_SOURCE_FILTER"), doubted, "%zu", i);
-        }
+        cr_expect_eq(request(f, ACTION_STATUS, "vm4"), REPLY_DENIED, "vm3 is in its group");
+        cr_expect(audited(f, "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n"));
+        cr_expect(audited(f, "FENCE_SOURCE_PORT=vnet3\n"));
+        cr_expect_eq(request(f, ACTION_STATUS, "vm2"), REPLY_SUCCESS, "the key is in its group");
+        cr_expect(audited(f, "FENCE_REASON=group web allows status\n"));
         fixture_end(f);
 }
 
@@ -186,25 +158,6 @@ Test(local, a_mac_address_admits_a_guest_and_gives_it_no_rights) {
         fixture_end(f);
 }
 
-/* Any guest on the bridge could have named that address. */
-Test(local, a_masqueraded_request_gets_no_rights_of_a_domain) {
-        Fixture *f = local_fixture("");
-        Call c;
-
-        kernel.ports[0] = kernel.port_name;
-        for (int is_masqueraded = 0; is_masqueraded < 2; is_masqueraded++) {
-                open_copy(f,
-                        (Copy){ ACTION_STATUS, "vm4", .interface = FAKE_BRIDGE,
-                                .is_masqueraded = is_masqueraded },
-                        &c);
-                commit_with(f, c.id, &c);
-                cr_assert_geq(c.size, 1);
-                cr_expect_eq(c.bytes[0], is_masqueraded ? REPLY_DENIED : REPLY_SUCCESS);
-                free(c.bytes);
-        }
-        fixture_end(f);
-}
-
 static uint16_t next_callback_port(Fixture *f) {
         struct pollfd waiting = { f->callbacks, POLLIN };
         CallbackRequest callback;
@@ -222,10 +175,8 @@ Test(local, an_unresolved_neighbour_is_looked_up_before_the_callback) {
                 uint8_t reply; /* 0xff: refused */
                 const char *audited;
         } table[] = {
-                { "vnet3", "vm4", REPLY_SUCCESS,
-                        "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n" },
-                { "tap3", "vm4", REPLY_DENIED, "FENCE_SOURCE_FILTER=none\n" },
-                { "tap3", "vm2", REPLY_SUCCESS, "FENCE_SOURCE_FILTER=none\n" },
+                { "vnet3", "vm4", REPLY_DENIED, "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n" },
+                { "tap3", "vm2", REPLY_SUCCESS, "FENCE_SOURCE_PORT=tap3\n" },
                 { "eth0", "vm2", 0xff, "FENCE_REASON=it is no domain of ours\n" },
         };
         Fixture *f = local_fixture("");

@@ -44,7 +44,7 @@ static ForwardedRequest some_request(void) {
                                 .labels = "a b",
                                 .port = "vnet1",
                                 .likely_uuid = "00000000-0000-4000-8000-000000000003",
-                                .filter = "none" } } };
+                                .unused = "none" } } };
 }
 
 static void write_request(PeerMessage *l, const AuthKey *key) {
