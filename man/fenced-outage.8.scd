@@ -62,6 +62,9 @@ never count. These can succeed while the host runs or can resume, so list them o
 - _fence_rhevm_, which reports an unknown power state as off.
 - _external/drac5_, _external/ibmrsa_, _external/ipmi_ and _external/rackpdu_, which do not read the power state back.
 
+_fence_redfish_ reads only the system's _PowerState_, which OpenBMC can report as "Off" for a running host after the BMC has rebooted. Give Pacemaker
+_fence_ipmilan_ for such a BMC.
+
 # SBD
 
 Pacemaker reports a fence by sbd as successful after a timeout, even if sbd does not run on the target. sbd stops with

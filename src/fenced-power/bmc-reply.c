@@ -160,6 +160,15 @@ static bool allows(json_object *action, const char *type) {
         return false;
 }
 
+/* OpenBMC reports the state of the host's firmware as the system's PowerState. If that firmware does not answer while the BMC boots, the
+ * system is "Off" and "Disabled", although it runs. Other services are not asked for their chassis, which may be "On" for ever. */
+static void take_chassis(json_object *system, const char *origin, char ret[static POWER_VALUE_SIZE]) {
+        json_object *links = member(member(system, "Links", json_type_object), "Chassis", json_type_array);
+
+        if (links && streq(string_member(member(system, "Status", json_type_object), "State"), "Disabled"))
+                (void) take_path(json_object_array_get_idx(links, 0), "@odata.id", origin, ret);
+}
+
 bool redfish_parse_system(const char *body, size_t size, const char *origin, RedfishSystem *ret) {
         _cleanup_(json_object_putp) json_object *system = parse_object(body, size);
         json_object *action = member(
@@ -173,6 +182,20 @@ bool redfish_parse_system(const char *body, size_t size, const char *origin, Red
         if (wire_is_uuid(uuid))
                 COPY_STRING(ret->uuid, uuid);
         (void) take_path(action, "target", origin, ret->reset);
+        if (ret->power == DEVICE_OFF)
+                take_chassis(system, origin, ret->chassis);
+        return true;
+}
+
+bool redfish_parse_chassis(const char *body, size_t size, bool *ret_is_on) {
+        _cleanup_(json_object_putp) json_object *chassis = parse_object(body, size);
+        json_object *systems =
+                member(member(chassis, "Links", json_type_object), "ComputerSystems", json_type_array);
+
+        if (!chassis)
+                return false;
+        *ret_is_on = parse_power_state(string_member(chassis, "PowerState")) == DEVICE_ON &&
+                     (!systems || json_object_array_length(systems) <= 1);
         return true;
 }
 

@@ -40,9 +40,12 @@ typedef struct RedfishSystem {
         DevicePower power;
         char reset[POWER_VALUE_SIZE]; /* the path of its reset action; "" if it has none */
         const char *on_type; /* the ResetType that switches it on */
+        char chassis[POWER_VALUE_SIZE]; /* the path of the chassis that must confirm its "off", or "" */
 } RedfishSystem;
 
 bool redfish_parse_system(const char *body, size_t size, const char *origin, RedfishSystem *ret);
+/* *ret_is_on: it has power, and contains no other system, for which that power could be. */
+bool redfish_parse_chassis(const char *body, size_t size, bool *ret_is_on);
 
 /* The path of a new session, from the Location header or else the body. It may be on another server. */
 bool redfish_parse_session(

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Redfish. Once the host's system is known, a reading is one GET, and a command that and one POST. */
+/* Redfish. Once the host's system is known, a reading is one GET, or two if its chassis must confirm "off". A command is that and one POST. */
 
 #include "basic/http.h"
 #include "basic/wait.h"
@@ -475,13 +475,34 @@ static bool read_system(Connection *c) {
         return find_system(c);
 }
 
+/* Corrects the power of a system whose chassis contradicts its "off". */
+static bool read_chassis(Connection *c) {
+        Redfish *r = c->state;
+        bool is_on;
+
+        if (!request(c, r->system.chassis, NULL)) {
+                if (!is_gone(r->response.status))
+                        return false;
+                forget_failure(c);
+                return true;
+        }
+        if (!redfish_parse_chassis(r->response.body, r->response.size, &is_on))
+                return refuse_reply(c, r->system.chassis, "a chassis");
+        if (is_on)
+                r->system.power = DEVICE_ON;
+        return true;
+}
+
 static DevicePower redfish_read(Connection *c) {
         if (!open_connection(c) || !read_system(c))
                 return DEVICE_UNKNOWN;
         const Redfish *r = c->state;
         if (!connection_verify(c, r->system.uuid))
                 return DEVICE_UNKNOWN;
-        c->command_usec = (uses_session(c->settings) ? 3 : 2) * r->request_usec;
+        if (r->system.chassis[0] && !read_chassis(c))
+                return DEVICE_UNKNOWN;
+        c->command_usec =
+                ((uses_session(c->settings) ? 3 : 2) + (r->system.chassis[0] != '\0')) * r->request_usec;
         if (r->system.power == DEVICE_UNKNOWN)
                 (void) connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
                         "The BMC at %.64s reports no PowerState that is known. Update its firmware, or use fence_ipmilan",

@@ -27,10 +27,12 @@ static void check_redfish(const char *body, size_t size) {
         RedfishSystem system;
 
         check(!redfish_parse_root(body, size, "https://bmc", path) || redfish_is_path(path));
+        (void) redfish_parse_chassis(body, size, &(bool){ false });
         if (!redfish_parse_system(body, size, "https://bmc", &system))
                 return;
         check(!system.uuid[0] || wire_is_uuid(system.uuid));
         check(!system.reset[0] || redfish_is_path(system.reset));
+        check(!system.chassis[0] || redfish_is_path(system.chassis));
         check(streq(system.on_type, "On") || streq(system.on_type, "ForceOn"));
 }
 

@@ -8,7 +8,8 @@ boards      other systems come before and after     sessions    basic authentica
 slash       a path without a final slash gets 308   moved       the system redirects to another server
 html        the system is no JSON                   huge        the system has 2 MiB
 anonymous   the system is off, and has no UUID      forgetful   a power-off ends all sessions
-mute        a power-off is executed, but the connection closes without a reply"""
+mute        a power-off is executed, but the connection closes without a reply
+rebooted    as OpenBMC after its own boot: the system is "Off", and only its chassis shows the power"""
 import base64
 import http.server
 import json
@@ -22,6 +23,7 @@ address, directory, uuid, *chassis = sys.argv[1:]
 ROOT = "/redfish/v1"
 SYSTEMS, SESSIONS = ROOT + "/Systems", ROOT + "/SessionService/Sessions"
 SYSTEM, BOARD, HYPERVISOR = SYSTEMS + "/host", SYSTEMS + "/board", SYSTEMS + "/hypervisor"
+CHASSIS = ROOT + "/Chassis/chassis"
 RESET = "/Actions/ComputerSystem.Reset"
 tokens, busy_until = set(), None
 
@@ -45,6 +47,10 @@ def get(path):
         return 200, b"<html>" if has("html") else {"Name": "x" * 2 * 1024 * 1024, **system(SYSTEM, uuid, False)}, {}
     if path == SYSTEM and has("anonymous"):
         return 200, {"PowerState": "Off"}, {}
+    if path == SYSTEM and has("rebooted"):
+        return 200, {**system(SYSTEM, uuid, False), "Status": {"State": "Disabled"}, "Links": {"Chassis": [{"@odata.id": CHASSIS}]}}, {}
+    if path == CHASSIS:
+        return 200, {"PowerState": "On" if has_power() else "Off", "Links": {"ComputerSystems": [{"@odata.id": SYSTEM}]}}, {}
     if path == SYSTEM:
         return 200, system(SYSTEM, uuid, has_power()), {}
     documents = {ROOT: {"Systems": {"@odata.id": SYSTEMS}},

@@ -15,6 +15,42 @@ static bool parse_system(const char *body, RedfishSystem *ret) {
         return redfish_parse_system(body, strlen(body), "https://bmc", ret);
 }
 
+Test(bmc_reply, only_a_system_that_is_off_and_disabled_needs_its_chassis) {
+        static const char *const rows[][4] = { { "Off", "Disabled", "[{\"@odata.id\":\"/c\"}]", "/c" },
+                { "On", "Disabled", "[{\"@odata.id\":\"/c\"}]", "" },
+                { "Off", "Enabled", "[{\"@odata.id\":\"/c\"}]", "" },
+                { "Off", "Disabled", "[{\"@odata.id\":\"https://other/c\"}]", "" },
+                { "Off", "Disabled", "[]", "" }, { "Off", "Disabled", "null", "" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                RedfishSystem system;
+                char body[256];
+
+                (void) snprintf(body, sizeof(body),
+                        "{\"PowerState\":\"%s\",\"Status\":{\"State\":\"%s\"},\"Links\":{\"Chassis\":%s}}",
+                        rows[i][0], rows[i][1], rows[i][2]);
+                cr_assert(redfish_parse_system(body, strlen(body), "https://bmc", &system));
+                cr_expect_str_eq(system.chassis, rows[i][3], "%s", body);
+        }
+}
+
+Test(bmc_reply, the_power_of_a_shared_chassis_says_nothing_about_one_system) {
+        static const struct {
+                const char *body;
+                bool is_on;
+        } rows[] = { { "{\"PowerState\":\"On\"}", true },
+                { "{\"PowerState\":\"PoweringOff\",\"Links\":{\"ComputerSystems\":[{}]}}", true },
+                { "{\"PowerState\":\"On\",\"Links\":{\"ComputerSystems\":[{},{}]}}" },
+                { "{\"PowerState\":\"Off\"}" }, { "{}" } };
+        bool is_on;
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                cr_assert(redfish_parse_chassis(rows[i].body, strlen(rows[i].body), &is_on));
+                cr_expect_eq(is_on, rows[i].is_on, "%s", rows[i].body);
+        }
+        cr_expect_not(redfish_parse_chassis("<html>", strlen("<html>"), &is_on));
+}
+
 Test(bmc_reply, only_the_power_state_off_is_off) {
         static const struct {
                 const char *body;
