@@ -137,7 +137,7 @@ release_restart() {
 }
 
 confirm_lost_host() {
-        wait_until 60 host kvm1 fence-virtctl host kvm3 off || die "kvm3 cannot be confirmed"
+        wait_until 60 host kvm1 fence-virtctl host kvm3 confirm-off || die "kvm3 cannot be confirmed"
         check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
 }
 
