@@ -358,11 +358,22 @@ Access: key:web may no longer fence web3.
 *host*
 	List the other hosts as _up_, _unresponsive_, _down_ or _maintenance_, and show this host's start gate.
 
-	Below, _NAME_ is a node name, address or node ID. The next three commands propagate to the connected hosts, and name
+	Below, _NAME_ is a node name, address or node ID. *confirm-off*, *unknown* and *forget* propagate to the connected hosts, and name
 	those not reached.
 
+*host* _NAME_ power-off [--yes] [--force]
+	*Cut the power of a host now, which stops all its guests.* The command asks for the host's name on standard input, unless *--yes* is given.
+	It uses this host's power devices for that host, in their order, also those without *--may-power-off*. It succeeds once the
+	host's guests count as off on the evidence of a device. The host stays off.
+
+	It refuses a host that is _up_. Without *--force*, it also refuses if this host is in maintenance, has lost corosync or the broker, or lacks a majority,
+	because the other host may then be in service. See "By an operator" in *fenced-power*(8).
+
+*host* _NAME_ power-on
+	Switch a host on through its power devices. The command refuses until a confirmation that lasts only ten minutes has expired.
+
 *host* _NAME_ confirm-off [--force]
-	Manually confirm that a host is powered off; _off_ means the same. This switches nothing. Its guests count as off until it rejoins. *If the host is in fact
+	Manually confirm that a host is powered off. This switches nothing. Its guests count as off until it rejoins. *If the host is in fact
 	running, its guests can be started twice, corrupting their data.* A host that reboots relearns the confirmation from
 	its peers, or needs it repeated.
 
@@ -394,7 +405,7 @@ Access: key:web may no longer fence web3.
 	*--all-hosts* saves the device on every host but _NAME_, and also works with *--remove*.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
-	the host runs guests, unless *--force* is given. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
+	the host runs guests, unless *--force* is given. The host may be in maintenance, which its boot then ends. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
 	only to choose between two.
 
 *host* _NAME_ power --new-password [--all-hosts] [--dry-run] [_AGENT_]

@@ -7,6 +7,7 @@ fenced-power - read and cut the power of a lost host
 # SYNOPSIS
 
 *fence-virtctl* host _NAME_ power [_OPTION_...] _AGENT_ _NAME=VALUE_...++
+*fence-virtctl* host _NAME_ power-off|power-on++
 fence-virt-power.socket++
 _/etc/fence-virt/power.conf_
 
@@ -45,6 +46,9 @@ of the host's system, such as _/redfish/v1/Systems/7_; its UUID is still checked
 complete, and no other system has a reset action. It also needs it if its path changes. After you set the option, repeat the real test of such
 a system.
 
+OpenBMC can report a running system as "Off" after the BMC itself has rebooted. So if a Redfish system is "Off" with the state "Disabled", its chassis is read
+too. If that has power and contains no other system, the host counts as on.
+
 The file _system-uuid_ counts only on the machine that it was written for, since a backup or a disk can carry it to another:
 
 - A host ignores it once its hardware has changed, as far as the firmware shows a UUID or a serial number. The journal says how to
@@ -80,6 +84,8 @@ Two kinds of device do not say clearly that they have refused the login:
 *--test-by-power-off* powers a host off and on, which shows that the account may switch the power, and how fast. Until a BMC has
 passed that test, it is used, but the status calls it _untested_. The status does so again after the device has refused a power-off.
 
+The host must be up or in maintenance. The test ends when the host has booted and rejoined, so it also ends a maintenance.
+
 A device without a UUID, such as a PDU, is not used at all before the test. It needs a new test after any change but that of its
 password. Name the outlets of all power supplies of the host, as in _plug=3,4_.
 
@@ -94,7 +100,7 @@ host has another supply, and the PDU is disabled.
 
 # POWER-OFF
 
-*A power-off stops all guests of that host.* This host powers another off only if all of these hold:
+*A power-off stops all guests of that host.* Without an operator, this host powers another off only if all of these hold:
 
 - An authorized _off_ or _reboot_ waits for that host: the domain last ran there, or that host is the only one whose answer is
   missing. The domain must be one that the host's start gate would keep off after a boot. If every possible requester runs on that host, no request arrives,
@@ -147,6 +153,22 @@ It then switches the other host on again, unless it has found it off without a c
 reports "on", even across its own restart or reboot. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
 history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
 host is off.
+
+## By an operator
+
+*fence-virtctl host* _NAME_ *power-off* cuts the power of a host that is not in service: one that hangs, is stalled or cut off, or is in maintenance. It
+needs neither a request nor _MayPowerOff=yes_, and ignores a pause, the delays above and any sign of life. It uses only a device that has been verified
+and is not disabled. If the first device fails, it tries the second.
+
+The command waits for this host's turn, which takes up to half a minute, so that a split does not power both hosts off. It does not wait if the host is in
+maintenance, or if the hosts no longer know each other's turns. A device that is too slow for a turn gets its command nevertheless.
+
+The command confirms nothing. This host reads the device, and its "off" is the same evidence as after any other loss. If this host lacks a majority or cannot
+rely on the other's start gate, that evidence does not count; the command then fails after the power-off, and names *confirm-off*. If the host still answers the
+probe after the power-off, the device is switched on again, and is disabled until it passes the real test.
+
+The host stays off until *fence-virtctl host* _NAME_ *power-on*, even if this host was already powering it off for a request. Only a third host that has
+powered it off for a request of its own switches it on again.
 
 ## Pausing
 
@@ -203,7 +225,7 @@ MayPowerOff=yes
 	followed, except one that only adds or removes a final slash.
 
 *MayPowerOff=*
-	Whether the device may cut the power. Default: _no_.
+	Whether the device may cut the power without an operator. Default: _no_.
 
 *Probe=*
 	_ADDRESS_, _ADDRESS:PORT_ or _:PORT_, instead of the default probe. The address must be the host's own: while anything

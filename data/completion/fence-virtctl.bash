@@ -47,7 +47,7 @@ _fence_virtctl_arguments() { # [VERB [ARGUMENT...]]
         key:1) printf '%s\n' list new rotate remove ;;
         key:2) [[ $2 != rotate && $2 != remove ]] || _fence_virtctl_files keys .key ;;
         host:1) fence-virtctl host --json | grep -o '"name": *"[^"\\]*"' | cut -d '"' -f 4 ;;
-        host:2) printf '%s\n' confirm-off unknown forget power ;;
+        host:2) printf '%s\n' power-off power-on confirm-off unknown forget power ;;
         host:3) [ "$3" != power ] || printf '%s\n' fence_ipmilan fence_redfish ;;
         esac
 }

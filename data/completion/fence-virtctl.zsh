@@ -55,7 +55,7 @@ host:1)
         names=(${(f)"$(fence-virtctl host --json 2>/dev/null | grep -o '"name": *"[^"\\]*"' | cut -d '"' -f 4)"})
         _wanted hosts expl host compadd -a names
         ;;
-host:2) _wanted states expl state compadd confirm-off unknown forget power ;;
+host:2) _wanted states expl state compadd power-off power-on confirm-off unknown forget power ;;
 host:3) [[ $arguments[3] = power ]] && _wanted agents expl agent compadd fence_ipmilan fence_redfish ;;
 import:1) _files ;;
 *) return 1 ;;

@@ -28,7 +28,7 @@ static const Verb verbs[] = {
         { "history", "[DOMAIN]", "Show who fenced whom, and what happened to the hosts", verb_history },
         { "key", "VERB [NAME]", "Manage the keys: list, new, rotate, remove", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
-        { "host", "[NAME VERB]", "List the other hosts, or mark one: confirm-off, unknown, forget",
+        { "host", "[NAME VERB]", "List the other hosts, or act on one: power-off, confirm-off, ...",
                 verb_host },
         { "maintenance", "[--end]", "Take this host out of service, or bring it back", verb_maintenance },
         { "pause", "DURATION|--end", "Power no host off for a while, for work on the network", verb_pause },

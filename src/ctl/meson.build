@@ -122,6 +122,7 @@ ctl_sources = files(
         'setup/membership.c',
         'setup/only-host.c',
         'setup/power-client.c',
+        'setup/power-switch.c',
         'setup/power-test.c',
         'setup/power-words.c',
         'setup/reattach.c',

@@ -56,7 +56,8 @@ static void terminate_strings(PowerJob *job) {
         TERMINATE(job->request.requester.likely_uuid);
 }
 
-/* A candidate's options can run commands as this user, who can read the passwords. So the executor may not send one. */
+/* A candidate's options can run commands as this user, who can read the passwords. So the executor may not send one.
+ * Nor may it send an operator's job, which overrides MayPowerOff= and the probe. */
 static bool caller_is_root(void) {
         struct ucred caller;
 
@@ -73,7 +74,9 @@ static int receive_job(PowerJob *job, int *candidate) {
                 return r;
         if (job->kind == 0 || job->kind >= _POWER_JOB_MAX)
                 return -EOPNOTSUPP;
-        if (*candidate >= 0 ? !caller_is_root() : job->kind == POWER_JOB_TEST)
+        if (job->kind == POWER_JOB_TEST && *candidate < 0)
+                return -EPERM;
+        if ((*candidate >= 0 || power_job_is_operators(job)) && !caller_is_root())
                 return -EPERM;
         terminate_strings(job);
         return 0;

@@ -38,6 +38,15 @@ static bool is_test(const Operation *o) {
         return o->call->job.kind == POWER_JOB_TEST;
 }
 
+bool power_job_is_operators(const PowerJob *job) {
+        return job->kind == POWER_JOB_TEST || job->kind == POWER_JOB_OPERATOR_OFF ||
+               job->kind == POWER_JOB_OPERATOR_ON;
+}
+
+static bool is_operators(const Operation *o) {
+        return power_job_is_operators(&o->call->job);
+}
+
 static void record(const Operation *o, HostPowerStep step, const char *detail) {
         const HostDevice *s = o->device.connection.settings;
 
@@ -73,7 +82,7 @@ static const char *find_objection(const Operation *o) {
         const PowerJob *job = &o->call->job;
         const Device *d = &o->device;
 
-        if (!is_test(o) && !d->reply.may_power_off)
+        if (!is_operators(o) && !d->reply.may_power_off)
                 return "The device lacks MayPowerOff=yes";
         if (job->digest != d->reply.digest)
                 return "The device's settings have changed since it was checked";
@@ -96,7 +105,7 @@ static const char *probe_again(Device *d) {
 static bool may_send_off(void *userdata) {
         Operation *o = userdata;
 
-        o->objection = (is_test(o) ? NULL : probe_again(&o->device)) ?: find_objection(o);
+        o->objection = (is_operators(o) ? NULL : probe_again(&o->device)) ?: find_objection(o);
         if (o->objection)
                 return false;
         /* From here on, neither the caller nor a stop of the unit ends the job. */
@@ -131,7 +140,8 @@ static CommandResult send_off(Operation *o) {
 
 /* Returns when the host was first found off and silent, or 0. A device may report "off" a little before the power has gone. */
 static uint64_t await_off(Operation *o) {
-        uint64_t end_usec = is_test(o) ? o->end_usec : earlier(now_monotonic() + AWAIT_USEC, o->end_usec);
+        uint64_t end_usec =
+                is_operators(o) ? o->end_usec : earlier(now_monotonic() + AWAIT_USEC, o->end_usec);
         Device *d = &o->device;
         uint64_t off_usec = await_power(d, DEVICE_OFF, end_usec, o->end_usec);
 
@@ -220,9 +230,9 @@ static bool switch_on(Operation *o) {
 static int run_on(Operation *o) {
         Device *d = &o->device;
 
-        if (!d->reply.may_power_off)
+        if (!is_operators(o) && !d->reply.may_power_off)
                 device_set_message(d, "The device lacks MayPowerOff=yes");
-        else if (!switch_on(o) && o->call->job.kind == POWER_JOB_ON)
+        else if (!switch_on(o) && o->call->job.kind != POWER_JOB_ON_AGAIN)
                 record(o, HOST_POWER_ON_FAILED, d->reply.message);
         /* Without a probe, this is no reading that could become evidence. */
         if (d->reply.power == DEVICE_OFF)
@@ -262,8 +272,10 @@ static int run(Operation *o) {
                 return run_test(o);
         case POWER_JOB_ON:
         case POWER_JOB_ON_AGAIN:
+        case POWER_JOB_OPERATOR_ON:
                 return run_on(o);
         case POWER_JOB_OFF:
+        case POWER_JOB_OPERATOR_OFF:
                 d->reply.off = switch_off(o);
                 break;
         default:
@@ -277,7 +289,8 @@ static int run(Operation *o) {
 int power_job_run(const PowerCall *call) {
         const PowerJob *job = &call->job;
         const HostDevice *settings = power_conf_find(call->conf, job->host, job->device);
-        bool sends_off = job->kind == POWER_JOB_OFF || job->kind == POWER_JOB_TEST;
+        bool sends_off = job->kind == POWER_JOB_OFF || job->kind == POWER_JOB_TEST ||
+                         job->kind == POWER_JOB_OPERATOR_OFF;
         Operation o = { .call = call,
                 .end_usec =
                         now_monotonic() + (sends_off ? POWER_SWITCH_USEC : POWER_READ_USEC) - RESERVE_USEC,

@@ -17,3 +17,5 @@ typedef struct PowerCall {
 /* Executes a job of power-protocol.h, and replies. */
 int power_job_run(const PowerCall *call);
 int power_job_reply(const PowerCall *call, PowerReply reply);
+/* True if a person has asked for this command, so that neither MayPowerOff= nor a sign of life stands against it. */
+bool power_job_is_operators(const PowerJob *job);

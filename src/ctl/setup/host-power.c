@@ -347,7 +347,7 @@ static void report_device(
 static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, const char *settings) {
         PowerReply reading = {};
         PeerDescription peer = {};
-        int r = power_peer_await(t, a->host, &peer);
+        int r = power_peer_await(t, a->host, a->flags.test, &peer);
 
         if (r < 0)
                 return r;

@@ -5,6 +5,8 @@
 #include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "basic/wait.h"
+#include "policy/settings.h"
+#include "util/host-settings.h"
 #include "util/waiting.h"
 
 #include <poll.h>
@@ -14,10 +16,24 @@
 #define DECLARATION_USEC (10 * USEC_PER_SEC)
 #define POLL_USEC        (200 * USEC_PER_MSEC)
 enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 240 * 1000 };
+/* A command in progress, and two turns. And a third host counts an answer to its probe for over a minute. */
+enum { TURN_WAIT_SEC = POWER_SWITCH_USEC / USEC_PER_SEC + 2 * TURN_SEC_MAX, EVIDENCE_SEC = 100 };
+
+static const char *awaited(HostVerb verb) {
+        switch (verb) {
+        case HOST_CHECK_POWER:
+                return "the check of the power devices";
+        case HOST_TAKE_TURN:
+                return "the turn of this host, so that a split cannot power both hosts off";
+        case HOST_AWAIT_EVIDENCE:
+                return "the host to count as down";
+        default:
+                return EXECUTOR_UNIT;
+        }
+}
 
 static int send_command(Transaction *t, const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
-        WAITING_FOR(timeout_sec * USEC_PER_SEC, "%s",
-                command->verb == HOST_CHECK_POWER ? "the check of the power devices" : EXECUTOR_UNIT);
+        WAITING_FOR(timeout_sec * USEC_PER_SEC, "%s", awaited((HostVerb) command->verb));
         int r = host_command(command, timeout_sec, ret);
 
         if (r < 0)
@@ -25,7 +41,9 @@ static int send_command(Transaction *t, const HostCommand *command, unsigned tim
                         "Failed to ask " EXECUTOR_UNIT
                         " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
                         command->name);
-        bool is_answer = ret->error == 0 || ret->error == EIO || ret->error == EALREADY;
+        bool is_answer =
+                ret->error == 0 || ret->error == EIO || ret->error == EALREADY ||
+                (command->verb == HOST_AWAIT_EVIDENCE && (ret->error == EAGAIN || ret->error == ENODATA));
         return is_answer ? 0 : transaction_fail(t, "%s", ret->text);
 }
 
@@ -48,18 +66,24 @@ int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) 
         return 0;
 }
 
-int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
+int power_peer_await(Transaction *t, const char *name, bool is_for_test, PeerDescription *ret) {
         uint64_t end_usec = now_monotonic() + DECLARATION_USEC;
         WAITING_FOR(DECLARATION_USEC, "%s to declare its system UUID", name);
 
         do {
                 int r = power_peer_describe(t, name, ret);
 
-                if (r < 0 || (ret->boot != 0 && ret->job.system_uuid[0]))
+                if (r < 0)
                         return r;
+                if (ret->boot == 0 && ret->maintenance_boot != 0 && !is_for_test)
+                        return transaction_fail(t,
+                                "%s is in maintenance, and a power device can then be verified only by the real test. Add --test-by-power-off, or return that host to service",
+                                name);
+                if ((ret->boot != 0 || ret->maintenance_boot != 0) && ret->job.system_uuid[0])
+                        return 0;
                 sleep_usec(POLL_USEC);
         } while (now_monotonic() < end_usec);
-        if (ret->boot == 0)
+        if (ret->boot == 0 && ret->maintenance_boot == 0)
                 return transaction_fail(t,
                         "A power device of %s can be verified only while that host is up; see fence-virtctl host. "
                         "To change only the password of a lost host's device, edit " POWER_CONF
@@ -90,6 +114,18 @@ int power_peer_note(Transaction *t, const char *name, const char *agent, DeviceE
 
 int power_peer_cancel(Transaction *t, const char *name, HostReply *ret) {
         return ask_executor(t, HOST_CANCEL_POWER, 0, name, COMMAND_SEC, ret);
+}
+
+int power_peer_step(Transaction *t, HostVerb verb, SwitchFlags flags, const char *name, HostReply *ret) {
+        HostCommand command = { .verb = verb, .flags = flags };
+
+        COPY_STRING(command.operand, name);
+        COPY_STRING(command.user, operator_name());
+        return send_command(t, &command,
+                verb == HOST_TAKE_TURN        ? TURN_WAIT_SEC
+                : verb == HOST_AWAIT_EVIDENCE ? EVIDENCE_SEC
+                                              : COMMAND_SEC,
+                ret);
 }
 
 static int make_memfd(const char *text) {
@@ -131,9 +167,14 @@ int power_job_receive(Transaction *t, int fd, PowerReply *ret) {
         return 0;
 }
 
-int power_job_verify(Transaction *t, const PowerJob *job, const char *candidate, PowerReply *ret) {
+int power_job_call(Transaction *t, const PowerJob *job, const char *candidate, PowerReply *ret) {
         _cleanup_close_ int fd = power_job_send(t, job, candidate);
-        int r = fd < 0 ? fd : power_job_receive(t, fd, ret);
+
+        return fd < 0 ? fd : power_job_receive(t, fd, ret);
+}
+
+int power_job_verify(Transaction *t, const PowerJob *job, const char *candidate, PowerReply *ret) {
+        int r = power_job_call(t, job, candidate, ret);
 
         if (r < 0)
                 return r;

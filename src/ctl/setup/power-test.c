@@ -7,7 +7,6 @@
 #include "gate/inventory-text.h"
 #include "util/waiting.h"
 
-#define SEND_USEC      (45 * USEC_PER_SEC)
 #define LOSS_USEC      (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
 #define RETURN_USEC    (20 * 60 * USEC_PER_SEC)
 #define TEST_POLL_USEC (500 * USEC_PER_MSEC)
@@ -37,7 +36,7 @@ static bool await_peer(Transaction *t, const PeerDescription *before, bool retur
 
                 if (power_peer_describe(t, before->job.host, &now) >= 0 &&
                         (returns ? now.boot != 0 : now.boot == 0))
-                        return now.boot != before->boot;
+                        return now.boot != (before->boot ?: before->maintenance_boot);
                 sleep_usec(TEST_POLL_USEC);
         }
         return false;
@@ -58,9 +57,12 @@ static int cycle_power(Transaction *t, const PowerTest *test, PowerReply *ret_of
         log_notice(
                 "Powering %s off. If you interrupt this command, the host is still switched on again, but the device is not used until it passes the test.",
                 host);
+        if (peer->boot == 0)
+                log_notice(
+                        "The test ends when %s has booted and rejoined, which ends its maintenance.", host);
         job.kind = POWER_JOB_TEST;
         job.digest = test->digest;
-        job.send_by_usec = now_boottime() + SEND_USEC;
+        job.send_by_usec = now_boottime() + OPERATOR_SEND_USEC;
         _cleanup_close_ int fd = power_job_send(t, &job, test->candidate);
         int r = fd < 0 ? fd : power_job_receive(t, fd, &off);
         if (r < 0)
@@ -130,8 +132,8 @@ int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured) 
         int was_trusted = power_peer_note(t, host, test->agent, DEVICE_EVENT_TEST_BEGUN);
         if (was_trusted < 0)
                 return was_trusted;
-        /* So that the status shows it, even if this command is interrupted. */
-        r = power_peer_check(t, host, 0, &check);
+        /* So that the status shows it, even if this command is interrupted. The devices of a host in maintenance are not checked. */
+        r = test->peer->boot != 0 ? power_peer_check(t, host, 0, &check) : 0;
         if (r < 0)
                 off.off = POWER_OFF_NOT_SENT;
         else

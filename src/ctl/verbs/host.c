@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl host [NAME confirm-off|unknown|forget]: lists the peer hosts or sets the state of one. */
+/* fence-virtctl host [NAME VERB]: lists the peer hosts, or sets the state of one. setup/ has the verbs for its power. */
 
 #include "basic/log.h"
 #include "basic/names.h"
@@ -8,6 +8,7 @@
 #include "health/host-views.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
+#include "setup/power-switch.h"
 #include "util/host-settings.h"
 #include "util/waiting.h"
 #include "verbs.h"
@@ -27,7 +28,7 @@ static bool parse_command(char **operands, size_t n, HostCommand *ret) {
 
         *ret = (HostCommand){ .verb = HOST_LIST };
         for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
-                if (streq(operands[1], verbs[verb]) || (verb == HOST_OFF && streq(operands[1], "off"))) {
+                if (streq(operands[1], verbs[verb])) {
                         ret->verb = verb;
                         COPY_STRING(ret->operand, operands[0]);
                         COPY_STRING(ret->user, operator_name());
@@ -139,8 +140,21 @@ static int send_command(const HostCommand *command, bool force, bool json) {
         return EXIT_SUCCESS;
 }
 
+/* A guessed verb must do neither: one cuts the power, and the other only asserts that it is cut. */
+static int refuse_verb(const char *name, const char *verb) {
+        _cleanup_free_ char *word = shell_quote(name);
+
+        log_error("Unknown verb \"%s\". Nothing was changed.\n"
+                  "To cut the power of %s through its power device, run: fence-virtctl host %s power-off\n"
+                  "If you have seen that it has no power, run: fence-virtctl host %s confirm-off\n"
+                  "For the other verbs, see fence-virtctl host --help.",
+                verb, name, word, word);
+        return EXIT_USAGE;
+}
+
 int verb_host(int argc, char *argv[]) {
         PowerOptions power = { .argc = argc, .argv = argv };
+        bool confirmed = false;
         HostCommand command;
         const Option options[] = {
                 { "may-power-off", NULL, "also power the host off when it hangs, which stops all its guests",
@@ -151,8 +165,10 @@ int verb_host(int argc, char *argv[]) {
                 { "test-by-power-off", NULL,
                         "really power the host off and on now, which proves the device; a PDU needs this",
                         .flag = &power.test },
-                { "force", NULL, "do that although it runs guests; or confirm-off against the evidence",
+                { "force", NULL,
+                        "test although it runs guests; power-off without a majority; confirm-off against the evidence",
                         .flag = &power.force },
+                { "yes", NULL, "power-off without the question", .flag = &confirmed },
                 { "new-password", NULL, "change only the password of the saved device",
                         .flag = &power.new_password },
                 { "all-hosts", NULL, "set up, change or remove the device on every other host, over ssh",
@@ -164,9 +180,11 @@ int verb_host(int argc, char *argv[]) {
                 {},
         };
         const Syntax syntax = {
-                "host [NAME confirm-off|unknown|forget|power], with a node name, address or node ID",
+                "host [NAME power-off|power-on|confirm-off|unknown|forget|power], with a node name, address or node ID",
                 "  fence-virtctl host                   list the other hosts and their states\n"
-                "  fence-virtctl host kvm2 confirm-off  confirm that kvm2 has no power; its guests then count as off\n"
+                "  fence-virtctl host kvm2 power-off    cut the power of kvm2 through its power device; its guests then count as off\n"
+                "  fence-virtctl host kvm2 power-on     switch it on again\n"
+                "  fence-virtctl host kvm2 confirm-off  switch nothing, but confirm that kvm2 has no power; its guests then count as off\n"
                 "  fence-virtctl host kvm2 unknown      withdraw that\n"
                 "  fence-virtctl host kvm2 forget       drop a host that was removed from the cluster\n"
                 "  fence-virtctl host kvm2 power        check and list the power devices of kvm2\n"
@@ -182,12 +200,26 @@ int verb_host(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n >= 2 && streq(operands[1], "power"))
+        const char *verb = n >= 2 ? operands[1] : "";
+        bool switches_off = streq(verb, "power-off");
+        if (confirmed && !switches_off)
+                return options_usage_error(&syntax);
+        if (n == 3 && streq(verb, "power") && streq(operands[2], "off"))
+                return refuse_verb(operands[0], "power off");
+        if (streq(verb, "power"))
                 return host_power(&power, operands[0], operands + 2);
         bool has_power_options = power.may_power_off || power.probe || power.test || power.all_hosts ||
                                  power.remove || power.cancel || power.dry_run || power.new_password;
-        if (has_power_options || !parse_command(operands, n, &command) ||
-                (power.force && command.verb != HOST_OFF))
+        if (has_power_options || (n != 0 && n != 2))
+                return options_usage_error(&syntax);
+        const SwitchOptions switching = { power.json, power.force, confirmed };
+        if (switches_off)
+                return host_switch_off(operands[0], &switching);
+        if (streq(verb, "power-on"))
+                return power.force ? options_usage_error(&syntax) : host_switch_on(operands[0], &switching);
+        if (!parse_command(operands, n, &command))
+                return refuse_verb(operands[0], verb);
+        if (power.force && command.verb != HOST_OFF)
                 return options_usage_error(&syntax);
         return send_command(&command, power.force, power.json);
 }

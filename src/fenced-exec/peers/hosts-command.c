@@ -148,6 +148,76 @@ static int withdraw_evidence(Peer *p, FILE *f) {
         return print_reply(f, 0, "%s does not count as down any more.", h->name);
 }
 
+static int refuse_power_off(const Peer *p, SwitchFlags flags, FILE *f) {
+        const Hosts *hosts = p->hosts;
+        const char *name = peer_state(p)->name;
+
+        if (!peer_backend(p)->unresponsive) {
+                peer_write(p->host, MESSAGE_PING, &(PeerCall){}, NULL, NULL); /* see refuse_running() */
+                return print_reply(f, EBUSY,
+                        "Command refused: %s is in service. Move its guests away, and shut it down there. If it has just hung, try again in half a minute.",
+                        name);
+        }
+        if (flags & SWITCH_FORCE)
+                return 0;
+        if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE || !hosts_transport_is_up(hosts))
+                return print_reply(f, ENOTCONN,
+                        "Command refused: this host is out of service itself, so it cannot tell whether %s is in service. For the cure, run fence-virtctl. To cut the power nevertheless, add --force.",
+                        name);
+        if (!host_states_has_majority(&hosts->states))
+                return print_reply(f, ENOTCONN,
+                        "Command refused: this host is not connected to a majority of the hosts, so %s may be in service with the others. Give the command on one of those. If they are lost too, add --force.",
+                        name);
+        return 0;
+}
+
+static int may_switch_off(const Peer *p, SwitchFlags flags, FILE *f) {
+        int error = refuse_power_off(p, flags, f);
+
+        if (error == 0 && p->hosts->paths->outage && !p->hosts->states.quorate &&
+                !host_is_in_maintenance(peer_state(p)))
+                (void) fputs("This host has no quorum, so the fault may be its own.", f);
+        return error;
+}
+
+static int take_turn(Peer *p, const HostCommand *command, FILE *f) {
+        int error = refuse_power_off(p, (SwitchFlags) command->flags, f)
+                            ?: peer_power_take_turn(p, (SwitchFlags) command->flags, f);
+
+        if (error == 0)
+                hosts_record_event(p->hosts, peer_state(p)->name, "power-off", command->user, "ordered",
+                        "The operator switches it off, and it stays off");
+        return error;
+}
+
+/* The operator's word is no evidence: this host reads the devices itself, as after any loss. */
+static int await_evidence(Peer *p, FILE *f) {
+        const HostStates *states = &p->hosts->states;
+        const HostState *h = peer_state(p);
+
+        peer_power_attend(p);
+        if (host_is_running(h))
+                return print_reply(f, EAGAIN, "it is still connected");
+        if (!host_states_can_last(states, h))
+                return print_reply(f, ENODATA, "%s", why_evidence_expires(states, h));
+        if (!h->record.lasting)
+                return print_reply(f, EAGAIN,
+                        "another device or host contradicts that, or the device has stopped answering");
+        return 0;
+}
+
+static int may_switch_on(const Peer *p, FILE *f) {
+        const HostState *h = peer_state(p);
+
+        if (now_boottime() >= h->record.until_usec)
+                return 0;
+        (void) fprintf(f,
+                "Command refused: %s could start guests that count as off. Try again when its confirmation has expired, at ",
+                h->name);
+        print_expiry(f, &h->record);
+        return EBUSY;
+}
+
 static Peer *find_by_name(const Hosts *hosts, const char *name) {
         uint32_t node = nodes_find(&hosts->cluster->nodes, name);
 
@@ -191,6 +261,14 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
                 return peer_power_note(p, &command->note, f);
         if (command->verb == HOST_CANCEL_POWER)
                 return peer_power_cancel(p, f);
+        if (command->verb == HOST_MAY_SWITCH_OFF)
+                return may_switch_off(p, (SwitchFlags) command->flags, f);
+        if (command->verb == HOST_TAKE_TURN)
+                return take_turn(p, command, f);
+        if (command->verb == HOST_AWAIT_EVIDENCE)
+                return await_evidence(p, f);
+        if (command->verb == HOST_MAY_SWITCH_ON)
+                return may_switch_on(p, f);
         int error = command->verb == HOST_OFF      ? confirm_off(p, f)
                     : command->verb == HOST_FORGET ? forget_peer(p, f)
                                                    : withdraw_evidence(p, f);
@@ -250,6 +328,10 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_CHECK_POWER:
         case HOST_CANCEL_POWER:
         case HOST_NOTE_DEVICE:
+        case HOST_MAY_SWITCH_OFF:
+        case HOST_TAKE_TURN:
+        case HOST_AWAIT_EVIDENCE:
+        case HOST_MAY_SWITCH_ON:
                 return execute_for_peer(hosts, command, f);
         case HOST_PAUSE:
                 hosts_power_set_pause(hosts, strtoull(command->operand, NULL, 10), command->user);

@@ -26,7 +26,17 @@ typedef enum HostVerb {
         HOST_PAUSE, /* the pause of POWER_PAUSE_NAME has changed. operand: its end, in decimal */
         HOST_COUNT_SERVING, /* the text is the number of peers that this host has left in service by its last maintenance, in decimal */
         HOST_EXPECT_LEAVE, /* `user` is about to stop corosync, or with "", has done so */
+        /* The steps of "host NAME power-off", with SwitchFlags. The text of the first is what the operator should know before answering */
+        HOST_MAY_SWITCH_OFF,
+        HOST_TAKE_TURN, /* EAGAIN until this host's turn. The text is the job's send_by_usec, in decimal */
+        HOST_AWAIT_EVIDENCE, /* EAGAIN until the peer counts as down. ENODATA: no device can show that */
+        HOST_MAY_SWITCH_ON,
 } HostVerb;
+
+typedef enum SwitchFlags {
+        SWITCH_FORCE = 1 << 0, /* although this host cannot tell whether the peer is in service */
+        SWITCH_IS_SLOW = 1 << 1, /* the device cannot get its command within a turn */
+} SwitchFlags;
 
 typedef enum LeaveFlags {
         LEAVE_SHUTDOWN = 1 << 0,
@@ -60,7 +70,7 @@ typedef struct HostCommand {
                         char host[POWER_NAME_SIZE]; /* the name, which is short for this verb */
                         DeviceNote note;
                 };
-                /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET, HOST_PAUSE and HOST_EXPECT_LEAVE */
+                /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET, HOST_PAUSE, HOST_EXPECT_LEAVE and HOST_TAKE_TURN */
                 struct {
                         char operand[192];
                         char user[64]; /* who has given the command */
@@ -71,6 +81,9 @@ typedef struct HostCommand {
 /* In ROOT_ACCEPTED_DIR: until when this host powers no other one off (CLOCK_REALTIME in microseconds, in decimal), or 0. */
 #define POWER_PAUSE_NAME     "power-pause"
 #define POWER_PAUSE_MAX_USEC (24 * 3600 * USEC_PER_SEC)
+
+/* For an operator's power-off, until its command is sent, unless a turn limits that. */
+#define OPERATOR_SEND_USEC (45 * USEC_PER_SEC)
 
 typedef struct HostReply {
         uint32_t error; /* errno, or 0 */
@@ -84,6 +97,9 @@ typedef struct PeerDescription {
         uint32_t node;
         uint32_t
                 has_borrowed_uuid; /* another machine has declared it first. Setting up a device accepts it */
+        uint64_t
+                maintenance_boot; /* the boot in which it has entered maintenance; 0 unless it is in maintenance */
+        uint64_t trusted[POWER_DEVICES_MAX]; /* the digests of the devices that count, or 0 */
 } PeerDescription;
 
 /* Takes the peer's name. With the longest one, it still fits POWER_MESSAGE_SIZE. */

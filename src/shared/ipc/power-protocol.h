@@ -52,6 +52,9 @@ typedef enum PowerJobKind {
         POWER_JOB_ON_AGAIN,
         /* Only shows that the service starts: its reply is empty. */
         POWER_JOB_TRIAL,
+        /* For root only. Each is one half of POWER_JOB_TEST with the saved device, and needs no MayPowerOff=yes. */
+        POWER_JOB_OPERATOR_OFF,
+        POWER_JOB_OPERATOR_ON,
         _POWER_JOB_MAX,
 } PowerJobKind;
 

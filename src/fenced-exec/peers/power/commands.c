@@ -1,9 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The commands behind "fence-virtctl host NAME power". */
+/* The commands behind "fence-virtctl host NAME power" and "power-off". */
 
 #include "basic/log.h"
 #include "peers/power/private.h"
+
+#include <inttypes.h>
+
+/* Outlasts the pause between two calls of an operator's command. */
+#define ATTEND_USEC (3 * USEC_PER_SEC)
+/* From the last moment for the operator's command until the power has gone. */
+#define EFFECT_USEC (15 * USEC_PER_SEC)
 
 int peer_power_describe(const Peer *p, FILE *f) {
         const HostState *h = peer_state(p);
@@ -11,6 +18,14 @@ int peer_power_describe(const Peer *p, FILE *f) {
                 peer_turn_length(p) * TURN_SEND_PARTS / TURN_PARTS, h->record.node,
                 peer_has_borrowed_uuid(p) };
 
+        if (host_is_in_maintenance(h))
+                description.maintenance_boot = h->record.boot;
+        FOR_EACH_PEER_DEVICE(device, p) {
+                const PowerDevice *state = device_state(device);
+
+                if (power_device_is_trusted(state, state->verified))
+                        description.trusted[device->index] = state->verified;
+        }
         COPY_STRING(description.job.system_uuid, peer_unique_uuid(p));
         (void) fwrite(&description, sizeof(description), 1, f);
         return 0;
@@ -126,6 +141,53 @@ int peer_power_cancel(Peer *p, FILE *f) {
         }
         log_notice("An operator has cancelled the switching of %s.", h->name);
         power_cancel(h);
+        return 0;
+}
+
+void peer_power_attend(Peer *p) {
+        uint64_t end_usec = now_boottime() + ATTEND_USEC;
+
+        if (p->control->operator_usec < end_usec)
+                p->control->operator_usec = end_usec;
+}
+
+static bool is_sending_command(const Peer *p) {
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device->step == DEVICE_POWERING_OFF || device->step == DEVICE_POWERING_ON)
+                        return true;
+        return false;
+}
+
+/* The peer may be powering this host off, by itself or for another operator. Without a common clock, the operator is not kept waiting: the
+ * hosts have been apart for hours, or have not met since a boot. */
+static bool takes_turns(const Peer *p, uint64_t now_usec) {
+        const HostState *h = peer_state(p);
+
+        return !host_is_in_maintenance(h) && h->power.turn_usec == p->declaration.declaration.turn_usec &&
+               power_knows_turns(&p->hosts->states, h, h->power.turn_usec, now_usec);
+}
+
+int peer_power_take_turn(Peer *p, SwitchFlags flags, FILE *f) {
+        HostState *h = peer_state(p);
+        uint64_t now_usec = now_boottime(), send_by_usec = 0;
+
+        peer_power_attend(p);
+        if (is_sending_command(p)) {
+                (void) fprintf(f, "This host is still sending a command to a power device of %s. Try again.",
+                        h->name);
+                return EAGAIN;
+        }
+        if (takes_turns(p, now_usec) &&
+                !power_take_turn(&p->hosts->states, h, h->power.turn_usec, now_usec, &send_by_usec)) {
+                (void) fputs("The turn of this host has not come. Try again.", f);
+                return EAGAIN;
+        }
+        if (send_by_usec == 0 || flags & SWITCH_IS_SLOW)
+                send_by_usec = now_usec + OPERATOR_SEND_USEC;
+        power_cancel(h);
+        power_end_pauses(h); /* the operator's command has just logged in */
+        p->control->operator_usec = send_by_usec + EFFECT_USEC;
+        (void) fprintf(f, "%" PRIu64, send_by_usec);
         return 0;
 }
 

@@ -37,5 +37,9 @@ int peer_power_describe(const Peer *p, FILE *f);
 int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f);
 int peer_power_note(Peer *p, const DeviceNote *note, FILE *f);
 int peer_power_cancel(Peer *p, FILE *f);
+/* Replaces this host's own switching of the peer by the operator's. */
+int peer_power_take_turn(Peer *p, SwitchFlags flags, FILE *f);
+/* Has the devices read often for a moment. The operator's command calls this again and again. */
+void peer_power_attend(Peer *p);
 /* Adds a line if this host is still switching the peer off or on. */
 void peer_power_print_wanted(const Peer *p, FILE *f);

@@ -227,7 +227,8 @@ static void start_reading(PeerDevice *device, Trace trace) {
 static bool is_urgent(const Peer *p, bool is_requested, uint64_t now_usec) {
         const PeerPower *power = &peer_state(p)->power;
 
-        if (is_requested || !p->hosts->states.gate_open || power->wanted == WANT_OFF)
+        if (is_requested || !p->hosts->states.gate_open || power->wanted == WANT_OFF ||
+                now_usec < p->control->operator_usec)
                 return true;
         return now_usec < p->control->up_usec + URGENT_USEC ||
                (power->wanted == WANT_ON && now_usec < power->off_usec + URGENT_USEC);
@@ -302,7 +303,7 @@ void peer_update_loss(Peer *p, uint64_t now_usec) {
         PowerOrder order;
 
         conditions.is_requested =
-                power_peer_is_lost(&hosts->states, h, now_usec) &&
+                now_usec >= p->control->operator_usec && power_peer_is_lost(&hosts->states, h, now_usec) &&
                 dispatcher_find_waiting(hosts->dispatcher, h->record.node, is_covered, p, &request);
         PowerVerdict verdict = power_decide(&hosts->states, h, &conditions, now_usec, &order);
         const Trace trace = fence_request_trace(&request);

@@ -54,6 +54,10 @@ struct PeerControl {
         uint64_t up_usec; /* when it was last connected */
         bool had_method; /* Pacemaker had, at up_usec or since. Its own may still act, so a failed poll must not allow a power-off */
 
+        /* commands.c */
+        uint64_t
+                operator_usec; /* until then, an operator is powering the peer off, and no request begins a power-off */
+
         /* loss.c */
         PowerVerdict verdict; /* the latest that has a reason, in this loss */
         char reason[POWER_MESSAGE_SIZE];
