@@ -186,7 +186,7 @@ int verb_host(int argc, char *argv[]) {
                 "  fence-virtctl host kvm2 power-on     switch it on again\n"
                 "  fence-virtctl host kvm2 confirm-off  switch nothing, but confirm that kvm2 has no power; its guests then count as off\n"
                 "  fence-virtctl host kvm2 unknown      withdraw that\n"
-                "  fence-virtctl host kvm2 forget       drop a host that was removed from the cluster\n"
+                "  fence-virtctl host kvm2 forget       confirm that a removed host runs no members again; they then count as off\n"
                 "  fence-virtctl host kvm2 power        check and list the power devices of kvm2\n"
                 "  fence-virtctl host kvm2 power [OPTION...] AGENT OPTION=VALUE...\n"
                 "                                       verify and save a BMC or PDU of kvm2; reads its password from standard input",

@@ -133,8 +133,9 @@ static int forget_peer(Peer *p, FILE *f) {
         HostState *h = peer_state(p);
 
         if (h->configured)
-                return print_reply(f, EEXIST, "Cannot forget %s: remove it from %s first.", h->name,
-                        p->hosts->cluster->kind->nodes);
+                return print_reply(f, EEXIST,
+                        "Cannot forget %s: remove it from %s first. Do that only if it will never run its guests again, since they then count as off.",
+                        h->name, p->hosts->cluster->kind->nodes);
         if (host_states_forget(h) < 0)
                 return refuse_running(p, f);
         return print_reply(f, 0, "Forgot %s. Its guests count as off from now on.", h->name);
