@@ -224,8 +224,9 @@ int agent_run(AgentRun *r, char **ret_output) {
 
         (void) snprintf(path, sizeof(path), AGENTS_DIR "%s", r->name);
         /* Old agents call the plug "port". */
-        (void) snprintf(input, sizeof(input), *r->plug ? "%saction=%s\nplug=%s\nport=%s\n" : "%saction=%s\n",
-                r->options, r->action, r->plug, r->plug);
+        (void) snprintf(input, sizeof(input),
+                *r->plug ? "%s%saction=%s\nplug=%s\nport=%s\n" : "%s%saction=%s\n",
+                fence_agent_find(r->name)->default_options ?: "", r->options, r->action, r->plug, r->plug);
         int status = subprocess_run(&process);
         explicit_bzero(input, sizeof(input));
         if (status != 0)

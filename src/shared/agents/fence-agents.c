@@ -44,7 +44,8 @@ static const FenceAgent agents[] = {
         { "fence_gce", AGENT_POWER, .cycles_by_default = true },
         { "fence_hetzner_cloud", AGENT_POWER },
         { "fence_ibm_powervs", AGENT_POWER },
-        { "fence_ibm_vpc", AGENT_POWER },
+        /* It fails unless it can write its token, by default below /run. Each of our services has a /dev/shm of its own. */
+        { "fence_ibm_vpc", AGENT_POWER, .default_options = "token_file=/dev/shm/[hash].token\n" },
         { "fence_kubevirt", AGENT_POWER },
         { "fence_ldom", AGENT_POWER },
         { "fence_openstack", AGENT_POWER },

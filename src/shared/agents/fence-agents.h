@@ -32,6 +32,8 @@ typedef struct FenceAgent { /* NOLINT(clang-analyzer-optin.performance.Padding):
                 flaw; /* why it is AGENT_UNTRUSTED, as in "the agent ...", unless also_off says so; or NULL */
         bool cycles_by_default; /* without method=onoff, its reboot does not wait for the power to go */
         bool counts_after_test; /* for fenced-power, whose real test and hourly checks would reveal the flaw */
+        const char *
+                default_options; /* lines that precede the configured options, which override them; or NULL */
 } FenceAgent;
 
 /* Never NULL: an unknown agent is AGENT_UNTRUSTED, with the name "". */
