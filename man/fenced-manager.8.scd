@@ -70,15 +70,28 @@ If the engine shows no machine, _monitor_ fails. The user then has no role on an
 Fencing succeeds only once the engine reports the machine as _down_. For a suspended machine, the engine also discards the
 saved state.
 
+At the end of a live migration, engines up to 4.5.7 can report a running machine as down for 15 seconds. So if a machine has been
+down for less than 20 seconds by the engine's clock, and this host has not stopped it, a request watches it for the rest of that
+time. _list_ shows such a machine as on.
+
 If a machine's host is unresponsive, fencing fails until the engine has fenced the host, or you select "Confirm 'Host has
 been Rebooted'" there. Do so only if the host is powered off or has rebooted.
 
 The engine refuses to stop a machine that is being saved or has locked disks; fenced-manager retries until the request times
-out. During a backup, the stop is forced, which may make the backup fail. Engines from 4.3 to 4.4.4 refuse that too. If the
-engine refuses the start until the backup has ended, a reboot succeeds and leaves the machine off.
+out or its requester leaves. During a backup, the stop is forced, which may make the backup fail. Engines from 4.3 to 4.4.4 refuse that too.
 
 A machine that was started after the request was made is spared, and the request fails. The engine reports start times in
 whole seconds, so an instance started within two seconds may still be fenced.
+
+# RESTARTS
+
+A _reboot_ succeeds once the machine is down. If the engine refuses the start, as during a backup or while no host has enough memory,
+fenced-manager repeats it for an hour, at least every 30 seconds. Another _reboot_ succeeds meanwhile. An _off_ or _on_ ends the
+repetition, and so does a stop or upgrade of fence-virt after the first minute. Hosts do not know of each other's restarts, so send
+that _off_ to the host whose journal has "Failed to restart".
+
+If the requester has given up before the machine was down, the start waits up to a minute for its next attempt, which then succeeds
+without another stop.
 
 # SEE ALSO
 

@@ -2,6 +2,7 @@
 
 /* Runs a fence agent and interprets its exit status and output. */
 
+#include "basic/wait.h"
 #include "delegate.h"
 
 int agent_call(Delegate *delegate, Job *job, const Agent *agent, const char *action, const char *plug,
@@ -38,6 +39,7 @@ static bool detects_missing_machines(
 
 PowerState agent_get_power(
         Delegate *delegate, Job *job, const Machine *machine, bool ran, uint64_t deadline_usec) {
+        uint64_t allowed_usec = usec_until(deadline_usec);
         _cleanup_free_ char *output = NULL;
         int status =
                 agent_call(delegate, job, machine->agent, "status", machine->plug, deadline_usec, &output);
@@ -47,7 +49,7 @@ PowerState agent_get_power(
                 return POWER_ON;
         if (!agent_reports_off(status, output))
                 return POWER_UNKNOWN;
-        if (!ran && !detects_missing_machines(delegate, job, machine->agent, deadline_usec))
+        if (!ran && !detects_missing_machines(delegate, job, machine->agent, now_monotonic() + allowed_usec))
                 return POWER_UNKNOWN;
         job->result.message[0] = '\0';
         return POWER_OFF;

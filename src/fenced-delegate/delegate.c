@@ -23,8 +23,8 @@ static int delegate_open(const char *credentials, void **ret) {
         return 0;
 }
 
-/* An agent's "monitor" succeeds even if its account is shown none of our machines. On false the job's message is set. */
-static bool sees_a_machine(Delegate *delegate, Job *job) {
+/* An agent's "monitor" succeeds even if its account is shown none of our machines. On NULL the job's message is set. */
+static const Machine *find_visible_machine(Delegate *delegate, Job *job) {
         uint64_t deadline_usec = half_time(job);
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
         const Map *map = delegate->map;
@@ -34,7 +34,7 @@ static bool sees_a_machine(Delegate *delegate, Job *job) {
                         continue;
                 if (agent_get_power(delegate, job, machine, false, deadline_usec) != POWER_UNKNOWN) {
                         job->result.message[0] = '\0';
-                        return true;
+                        return machine;
                 }
                 if (!why[0])
                         COPY_STRING(why, job->result.message);
@@ -42,26 +42,29 @@ static bool sees_a_machine(Delegate *delegate, Job *job) {
                         break;
         }
         job_set_message(job, "No machine of delegate.conf has a known state: %s", why);
-        return false;
+        return NULL;
 }
 
 static void delegate_ping(Delegate *delegate, Job *job) {
         const Machine *machine = delegate->map->machines, *end = machine + delegate->map->n_machines;
 
+        job->result.result = WORKER_UNREACHABLE;
         while (machine < end && agent_kind(machine->agent) == AGENT_UNTRUSTED)
                 machine++;
         if (machine == end) {
                 agent_explain_distrust(job, delegate->map->machines->agent);
-                job->result.result = WORKER_UNREACHABLE;
                 return;
         }
+        machine = find_visible_machine(delegate, job);
+        if (!machine)
+                return;
+        /* That machine's agent has just logged in. */
         for (const Agent *agent = delegate->map->agents;
                 agent < delegate->map->agents + delegate->map->n_agents; agent++)
-                if (agent_call(delegate, job, agent, "monitor", "", half_time(job), NULL) != 0) {
-                        job->result.result = WORKER_UNREACHABLE;
+                if (agent != machine->agent &&
+                        agent_call(delegate, job, agent, "monitor", "", half_time(job), NULL) != 0)
                         return;
-                }
-        job->result.result = sees_a_machine(delegate, job) ? WORKER_OK : WORKER_UNREACHABLE;
+        job->result.result = WORKER_OK;
 }
 
 /* A machine that may be running must not be reported as off. */
@@ -78,9 +81,9 @@ static PowerState apply_trust(Job *job, const Machine *machine, PowerState power
         agent_explain_distrust(job, machine->agent);
         job->result.resolve.obstacle =
                 kind == AGENT_UNTRUSTED ? OBSTACLE_UNFENCEABLE : OBSTACLE_OFF_UNTRUSTED;
-        if (power == POWER_ON)
-                machine_set_left_off(machine, false);
-        return power == POWER_OFF && !machine_was_left_off(machine) ? POWER_UNKNOWN : power;
+        if (power == POWER_OFF && remote_left_off_usec(remote_directory(DIR_DELEGATE), machine->uuid) == 0)
+                return POWER_UNKNOWN;
+        return power;
 }
 
 static void delegate_resolve(Delegate *delegate, Job *job) {
@@ -97,6 +100,10 @@ static void delegate_resolve(Delegate *delegate, Job *job) {
         PowerState power = agent_get_power(delegate, job, machine, false, half_time(job));
         delegate->seen = power == POWER_UNKNOWN ? NULL : machine;
         delegate->seen_power = power;
+        /* Another worker may have stopped the machine while the agent ran. */
+        if (power == POWER_ON &&
+                remote_left_off_usec(remote_directory(DIR_DELEGATE), machine->uuid) < delegate->seen_usec)
+                remote_forget_left_off(remote_directory(DIR_DELEGATE), machine->uuid);
         power = apply_trust(job, machine, power);
         job->result.result = WORKER_FOUND;
         job->result.power = (uint32_t) power;

@@ -36,7 +36,7 @@ int agent_call(Delegate *delegate, Job *job, const Agent *agent, const char *act
         uint64_t deadline_usec, char **ret_output);
 
 /* Queries the power state. POWER_OFF is proof only for AGENT_POWER; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
- * the machine as on. */
+ * the machine as on. Otherwise an "off" needs a second run of the agent, which gets as much time as the first. */
 PowerState agent_get_power(
         Delegate *delegate, Job *job, const Machine *machine, bool ran, uint64_t deadline_usec);
 
@@ -54,8 +54,3 @@ uint64_t half_time(const Job *job);
 /* ACT, and remote_idle() */
 void delegate_act(Delegate *delegate, Job *job);
 void delegate_idle(Delegate *delegate);
-
-/* Whether fence-virt has powered the machine off, and has not seen it running since. Good enough for "status", but no
- * proof: it may have been started and suspended unnoticed. */
-bool machine_was_left_off(const Machine *machine);
-void machine_set_left_off(const Machine *machine, bool off);

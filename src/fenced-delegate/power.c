@@ -5,11 +5,6 @@
 #include "basic/log.h"
 #include "basic/wait.h"
 #include "delegate.h"
-#include "state/files.h"
-
-#include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
 
 #define PROOF "agent" /* its "status" action reports off */
 
@@ -17,34 +12,28 @@
 
 /* Extra time to verify an action that ran just before the deadline. */
 #define FINISH_USEC (10 * USEC_PER_SEC)
-/* Timeout for the start phase of a reboot. */
-#define START_USEC (60 * USEC_PER_SEC)
+/* An action gets at least this long, whatever the deadline. It is Pacemaker's default for the agent alone. */
+#define ACTION_USEC (60 * USEC_PER_SEC)
+/* A machine that fence-virt has stopped cannot have booted, joined its cluster and been suspended within this time. */
+#define LEFT_OFF_TRUST_USEC (120 * USEC_PER_SEC)
 
 typedef struct PowerOperation {
         Delegate *delegate;
         const Machine *machine;
         bool ran; /* the agent has just reported it as on */
         bool switched_off; /* the agent found it running, and powered it off */
+        bool may_have_acted; /* an "off" has failed or was interrupted, perhaps after it had reached the platform */
         uint64_t first_off_usec; /* when "off" was first run; its effect can outlast the agent */
         bool too_slow; /* the agent has reported success, but only after FenceAgent.gives_up_sec */
 } PowerOperation;
 
-static const char *left_off_name(const Machine *machine, char ret[static NAME_MAX]) {
-        (void) snprintf(ret, NAME_MAX, "%s.off", machine->uuid);
-        return ret;
-}
+typedef enum ActionResult {
+        ACTION_FAILED = 0, /* the job's message is set */
+        ACTION_CLAIMED, /* the agent has succeeded */
+        ACTION_CONFIRMED, /* it has also read the new state from the platform, which saves another login */
+} ActionResult;
 
-bool machine_was_left_off(const Machine *machine) {
-        return state_exists(remote_directory(DIR_DELEGATE), left_off_name(machine, (char[NAME_MAX]){}));
-}
-
-void machine_set_left_off(const Machine *machine, bool off) {
-        StateDir dir = remote_directory(DIR_DELEGATE);
-        char name[NAME_MAX];
-
-        (void) left_off_name(machine, name);
-        (void) (off ? state_touch(dir, name, 0) : state_remove(dir, name));
-}
+static RemoteBackend remote_backend(Delegate *delegate);
 
 static void explain_missing_proof(const PowerOperation *operation, Job *job) {
         const Agent *agent = operation->machine->agent;
@@ -58,60 +47,74 @@ static void explain_missing_proof(const PowerOperation *operation, Job *job) {
                 agent_explain_distrust(job, agent);
 }
 
-/* Returns true if the action need not be repeated. Otherwise sets the job's message. */
-static bool run_action(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
+/* The agents that we have reviewed print this only after they have polled the state. */
+static bool has_read_back(const Agent *agent, const char *output, PowerState wanted) {
+        return fence_agent_find(agent->name)->kind != AGENT_UNTRUSTED && output &&
+               strstr(output, wanted == POWER_ON ? "Success: Powered ON" : "Success: Powered OFF");
+}
+
+static ActionResult run_action(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
         const Agent *agent = operation->machine->agent;
+        uint64_t own_end = now_monotonic() + ACTION_USEC;
         _cleanup_free_ char *output = NULL;
 
         if (wanted == POWER_OFF && operation->first_off_usec == 0)
                 operation->first_off_usec = now_monotonic();
         if (agent_call(operation->delegate, job, agent, wanted == POWER_ON ? "on" : "off",
-                    operation->machine->plug, deadline, &output) != 0)
-                return false;
+                    operation->machine->plug, deadline > own_end ? deadline : own_end, &output) != 0) {
+                operation->may_have_acted = true;
+                return ACTION_FAILED;
+        }
+        ActionResult success = has_read_back(agent, output, wanted) ? ACTION_CONFIRMED : ACTION_CLAIMED;
         if (wanted == POWER_ON || agent_kind(agent) == AGENT_POWER)
-                return true;
+                return success;
         /* If the machine was suspended after our query, the agent does nothing and prints "Success: Already OFF". */
-        bool acted = output && strstr(output, "Success: Powered OFF");
+        bool acted = success == ACTION_CONFIRMED;
         uint64_t limit_usec = fence_agent_find(agent->name)->gives_up_sec * USEC_PER_SEC;
 
         operation->too_slow =
                 acted && limit_usec > 0 && now_monotonic() - operation->first_off_usec >= limit_usec;
         operation->switched_off = acted && !operation->too_slow;
-        if (!operation->switched_off)
-                explain_missing_proof(operation, job);
-        return operation->switched_off;
+        if (operation->switched_off)
+                return ACTION_CONFIRMED;
+        explain_missing_proof(operation, job);
+        return ACTION_FAILED;
 }
 
-/* Runs the action, retrying until the deadline, and trusts only "status" for the outcome. On false the job's result is
- * set. */
-static bool change_power(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
+/* Runs the action, and repeats it until the deadline while the requester waits. Returns the last known state. Unless that is the wanted
+ * one, the job's result is set. */
+static PowerState change_power(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
-        bool done = false;
+        ActionResult result = ACTION_FAILED;
+        uint64_t login_usec = 0; /* at most */
 
-        for (;;) {
-                if (!done && now_monotonic() < deadline) {
-                        done = run_action(operation, job, wanted, deadline);
-                        if (!done && !why[0])
+        for (bool may_act = true;; may_act = now_monotonic() < deadline && !job_has_lost_requester(job)) {
+                uint64_t began = now_monotonic();
+
+                if (result == ACTION_FAILED && may_act) {
+                        result = run_action(operation, job, wanted, deadline);
+                        login_usec = min_usec(now_monotonic() - began, ACTION_USEC);
+                        if (result == ACTION_FAILED && !why[0])
                                 memcpy(why, job->result.message, sizeof(why));
                 }
-                PowerState power = operation->delegate->stuck
-                                           ? POWER_UNKNOWN
-                                           : agent_get_power(operation->delegate, job, operation->machine,
-                                                     operation->ran, deadline + FINISH_USEC);
+                PowerState power = result == ACTION_CONFIRMED ? wanted : POWER_UNKNOWN;
+                if (result != ACTION_CONFIRMED && !operation->delegate->stuck)
+                        power = agent_get_power(operation->delegate, job, operation->machine, operation->ran,
+                                now_monotonic() + usec_until(deadline) + login_usec + FINISH_USEC);
                 if (power == wanted) {
                         if (why[0])
                                 log_warning("%s: %s", operation->machine->name, why);
-                        return true;
+                        return power;
                 }
                 if (operation->delegate->stuck || operation->delegate->unreliable ||
-                        now_monotonic() >= deadline) {
-                        if (!done)
-                                job_fail(job, "%s", why[0] ? why : "Timed out before the agent was run");
+                        now_monotonic() >= deadline || (result == ACTION_FAILED && !may_act)) {
+                        if (result == ACTION_FAILED)
+                                job_fail(job, "%s", why);
                         else if (power != POWER_UNKNOWN)
                                 job_fail(job, "%s reported success for \"%s\", but the machine is still %s",
                                         operation->machine->agent->name, wanted == POWER_ON ? "on" : "off",
                                         power == POWER_ON ? "on" : "off");
-                        return false;
+                        return power;
                 }
                 sleep_usec(POLL_USEC);
         }
@@ -126,63 +129,104 @@ static const Machine *find_machine(const Delegate *delegate, Job *job) {
         return machine;
 }
 
-static bool start_again(void *state, Job *job) {
+static RemoteStart start_again(void *state, Job *job) {
         PowerOperation operation = { .delegate = state, .machine = find_machine(state, job), .ran = true };
 
         operation.delegate->seen = NULL;
         if (!operation.machine)
-                return false;
-        machine_set_left_off(operation.machine, false);
-        return change_power(&operation, job, POWER_ON, now_monotonic() + START_USEC);
+                return REMOTE_START_FAILED;
+        PowerState power = change_power(&operation, job, POWER_ON, now_monotonic());
+        if (power == POWER_ON)
+                return REMOTE_START_DONE;
+        if (operation.delegate->stuck)
+                return REMOTE_START_FAILED;
+        /* After the agent's success, the start may still come. */
+        return power == POWER_OFF && operation.may_have_acted ? REMOTE_START_REFUSED
+                                                              : REMOTE_START_UNCONFIRMED;
+}
+
+/* The state since the request was received. Each run of the agent is a login, so this reuses the request's lookup. */
+static PowerState get_power(void *state, Job *job) {
+        Delegate *delegate = state;
+        const Machine *machine = map_find(delegate->map, job->input.request.uuid);
+
+        if (!machine)
+                return POWER_UNKNOWN;
+        if (delegate->seen == machine && !job->granted &&
+                delegate->seen_usec > job->input.request.received_usec)
+                return delegate->seen_power;
+        return agent_get_power(delegate, job, machine, false, half_time(job));
 }
 
 static void switch_on(PowerOperation *operation, Job *job, RemoteOperation *op) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
 
-        if (agent_get_power(operation->delegate, job, operation->machine, false, half_time(job)) ==
-                POWER_ON) {
+        /* An earlier operation may have stopped the machine since the lookup. */
+        if (operation->delegate->seen_power != POWER_OFF)
+                operation->delegate->seen = NULL;
+        if (get_power(operation->delegate, job) == POWER_ON) {
                 job_succeed(job, WORKER_ALREADY_ON, PROOF);
                 return;
         }
         if (operation->delegate->stuck || remote_begin(op, job, false) < 0)
                 return;
-        machine_set_left_off(operation->machine, false);
-        if (change_power(operation, job, POWER_ON, deadline))
+        if (change_power(operation, job, POWER_ON, deadline) == POWER_ON)
                 job_succeed(job, WORKER_ON, PROOF);
 }
 
-/* power: what the agent has reported since the request was received. */
-static void switch_off(PowerOperation *operation, Job *job, RemoteOperation *op, PowerState power) {
-        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
+static bool was_just_left_off(const Machine *machine, const Job *job) {
+        uint64_t usec = remote_left_off_usec(remote_directory(DIR_DELEGATE), machine->uuid);
 
-        operation->ran = power == POWER_ON;
-        if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0 ||
-                                          !change_power(operation, job, POWER_OFF, deadline)))
-                return;
-        if (operation->switched_off)
-                machine_set_left_off(operation->machine, true);
-        if (operation->switched_off || agent_kind(operation->machine->agent) == AGENT_POWER)
-                job_succeed(job, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
+        return usec > REMOTE_LEFT_OFF_UNDATED &&
+               usec + LEFT_OFF_TRUST_USEC > job->input.request.received_usec;
+}
+
+/* The agent reports the machine as off, but it may have been suspended. */
+static void fail_without_proof(const PowerOperation *operation, Job *job, RemoteOperation *op) {
+        const RemoteBackend backend = remote_backend(operation->delegate);
+
+        if (operation->may_have_acted && !operation->too_slow && remote_undo_stop(&backend, op, job))
+                job_fail(job,
+                        "%s did not confirm the power-off, so the machine may only have been suspended. It was started again "
+                        "for the next attempt",
+                        operation->machine->agent->name);
         else
                 explain_missing_proof(operation, job);
 }
 
+static void switch_off(PowerOperation *operation, Job *job, RemoteOperation *op) {
+        uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
+        PowerState power = get_power(operation->delegate, job);
+
+        operation->ran = power == POWER_ON;
+        operation->may_have_acted = job->granted; /* it is resumed */
+        if (operation->ran)
+                remote_forget_left_off(remote_directory(DIR_DELEGATE), operation->machine->uuid);
+        if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0 ||
+                                          change_power(operation, job, POWER_OFF, deadline) != POWER_OFF))
+                return;
+        if (operation->switched_off || agent_kind(operation->machine->agent) == AGENT_POWER ||
+                (power == POWER_OFF && was_just_left_off(operation->machine, job)))
+                job_succeed(job, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
+        else
+                fail_without_proof(operation, job, op);
+}
+
 static void execute_request(void *state, Job *job, RemoteOperation *op) {
         Delegate *delegate = state;
-        const Machine *machine = find_machine(delegate, job), *seen = TAKE(delegate->seen, NULL);
-        PowerOperation operation = { .delegate = delegate, .machine = machine };
+        PowerOperation operation = { .delegate = delegate, .machine = find_machine(delegate, job) };
 
-        if (!machine)
+        if (!operation.machine)
                 return;
+        if (delegate->seen_power == POWER_OFF && remote_was_started_since(op, delegate->seen_usec))
+                delegate->seen = NULL;
         if (job->input.request.action == ACTION_ON)
                 switch_on(&operation, job, op);
-        else if (agent_kind(machine->agent) == AGENT_UNTRUSTED)
-                agent_explain_distrust(job, machine->agent);
-        else if (seen == machine && !job->granted && delegate->seen_usec > job->input.request.received_usec)
-                switch_off(&operation, job, op, delegate->seen_power);
+        else if (agent_kind(operation.machine->agent) == AGENT_UNTRUSTED)
+                agent_explain_distrust(job, operation.machine->agent);
         else
-                switch_off(
-                        &operation, job, op, agent_get_power(delegate, job, machine, false, half_time(job)));
+                switch_off(&operation, job, op);
+        delegate->seen = NULL;
 }
 
 static RemoteBackend remote_backend(Delegate *delegate) {
@@ -191,7 +235,8 @@ static RemoteBackend remote_backend(Delegate *delegate) {
                 .resume_usec = REMOTE_RESUME_USEC,
                 .state = delegate,
                 .act = execute_request,
-                .start = start_again };
+                .start = start_again,
+                .get_power = get_power };
 }
 
 void delegate_act(Delegate *delegate, Job *job) {

@@ -37,6 +37,10 @@ void engine_log_out(Engine *engine);
 /* Fetches a VM by UUID. Returns 1, or 0 if the user cannot see it, which does not prove that it does not exist. */
 int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret);
 
+/* For a VM of the last response: while its "down" may be wrong, fetches it again. See vm_is_unsettled(). Returns like engine_get_vm();
+ * -ETIME if the job's deadline comes first. */
+int engine_settle_vm(Engine *engine, Job *job, Vm *vm);
+
 /* PING, RESOLVE and LIST. */
 void engine_ping(Engine *engine, Job *job);
 void engine_resolve(Engine *engine, Job *job);

@@ -2,6 +2,7 @@
 
 /* Finds and lists the engine's VMs. */
 
+#include "basic/wait.h"
 #include "engine.h"
 
 #include <ctype.h>
@@ -13,9 +14,18 @@ enum {
 
 #define PERMISSION_HINT "Give the user UserRole on the machines; an administrator needs Filter=no"
 
+#define SETTLE_POLL_USEC (500 * USEC_PER_MSEC)
+
+static bool is_unsettled(const Engine *engine, const Vm *vm) {
+        return vm_state(vm) == VM_DOWN &&
+               vm_is_unsettled(vm, engine->response.date, engine->received_usec,
+                       remote_left_off_usec(remote_directory(DIR_MANAGER), vm->id));
+}
+
 /* A VM that may be running must not be listed as off. */
-static uint8_t state_of(const Vm *vm) {
-        return vm_power(vm) == POWER_OFF ? WORKER_STATE_SHUTOFF : WORKER_STATE_RUNNING;
+static uint8_t state_of(const Engine *engine, const Vm *vm) {
+        return vm_power(vm) == POWER_OFF && !is_unsettled(engine, vm) ? WORKER_STATE_SHUTOFF
+                                                                      : WORKER_STATE_RUNNING;
 }
 
 void engine_describe(Job *job, const Vm *vm) {
@@ -63,6 +73,26 @@ int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret) {
         return 1;
 }
 
+int engine_settle_vm(Engine *engine, Job *job, Vm *vm) {
+        uint64_t since_usec = now_boottime(); /* limits the wait if the engine's clock is of no use */
+        int64_t stopped = vm->stopped;
+        int r = 1;
+
+        while (r > 0 && is_unsettled(engine, vm) &&
+                engine->received_usec < since_usec + VM_SETTLE_SEC * USEC_PER_SEC) {
+                if (usec_until(job->input.deadline_usec) < 2 * SETTLE_POLL_USEC)
+                        return job_fail_errno(job, -ETIME,
+                                "The engine has reported the VM as down for less than %d s, which can be wrong after a "
+                                "migration. Try again",
+                                VM_SETTLE_SEC);
+                sleep_usec(SETTLE_POLL_USEC);
+                r = engine_get_vm(engine, job, vm->id, vm);
+                if (TAKE(stopped, vm->stopped) != vm->stopped)
+                        since_usec = now_boottime();
+        }
+        return r;
+}
+
 /* True if the name contains nothing that is special in the engine's search syntax. */
 static bool is_plain(const char *name) {
         static const char *const words[] = { "and", "or", "sortby", "asc", "desc", "page" };
@@ -74,7 +104,7 @@ static bool is_plain(const char *name) {
                strlen(name);
 }
 
-typedef int (*TakeVm)(Job *job, const Vm *vm, void *userdata);
+typedef int (*TakeVm)(const Engine *engine, Job *job, const Vm *vm, void *userdata);
 
 /* Calls `take` for each VM of one response. Returns their number, or a negative errno with the job's result set. */
 static int fetch_vms(Engine *engine, Job *job, const char *path, TakeVm take, void *userdata) {
@@ -86,7 +116,7 @@ static int fetch_vms(Engine *engine, Job *job, const char *path, TakeVm take, vo
                 return r;
         r = r == 200 ? read_vms(engine, job, &vms, &n) : engine_fail_http(engine, job);
         for (size_t i = 0; r >= 0 && take && i < n; i++)
-                r = take(job, &vms[i], userdata);
+                r = take(engine, job, &vms[i], userdata);
         return r < 0 ? r : (int) n;
 }
 
@@ -149,7 +179,7 @@ typedef struct NameSearch {
         bool found;
 } NameSearch;
 
-static int take_named(Job *job, const Vm *vm, void *userdata) {
+static int take_named(const Engine *engine, Job *job, const Vm *vm, void *userdata) {
         NameSearch *named = userdata;
 
         if (!streq(vm->name, named->name))
@@ -176,7 +206,13 @@ void engine_resolve(Engine *engine, Job *job) {
         if (r < 0)
                 return;
         r = is_uuid ? engine_get_vm(engine, job, target, &vm) : named.found;
-        if (r < 0)
+        bool is_settled = true;
+        /* The status of the host decides no fence, and cannot wait. */
+        if (r > 0 && !(job->input.flags & WORKER_JOB_CHECK_CHANGE)) {
+                r = engine_settle_vm(engine, job, &vm);
+                is_settled = r != -ETIME;
+        }
+        if (r < 0 && is_settled)
                 return;
         if (r == 0)
                 job_set_result(job, WORKER_NOT_FOUND, "The engine shows no such machine. " PERMISSION_HINT);
@@ -186,10 +222,12 @@ void engine_resolve(Engine *engine, Job *job) {
         else {
                 job->result.result = WORKER_FOUND;
                 engine_describe(job, &vm);
+                if (!is_settled)
+                        job->result.power = POWER_UNKNOWN;
         }
 }
 
-static int take_record(Job *job, const Vm *vm, void *userdata) {
+static int take_record(const Engine *engine, Job *job, const Vm *vm, void *userdata) {
         WorkerRecord *record = job->records + job->result.n_records;
 
         if (!vm->name[0])
@@ -199,7 +237,7 @@ static int take_record(Job *job, const Vm *vm, void *userdata) {
                         job, -E2BIG, "The engine has more than %d machines", WORKER_DOMAINS_MAX);
         memcpy(record->name, vm->name, sizeof(record->name));
         memcpy(record->uuid, vm->id, sizeof(record->uuid));
-        record->state = state_of(vm);
+        record->state = state_of(engine, vm);
         job->result.n_records++;
         return 0;
 }

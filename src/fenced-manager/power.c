@@ -17,8 +17,8 @@
 #define FINISH_USEC (60 * USEC_PER_SEC)
 /* Starting a VM takes longer than this, so a more recent status is still valid. */
 #define STATUS_MAX_AGE_USEC USEC_PER_SEC
-/* Timeout for the start phase of a reboot. */
-#define START_USEC (60 * USEC_PER_SEC)
+/* If a VM is still down this long after the engine may have accepted its start, no host has launched it. */
+#define LAUNCH_USEC (VM_SETTLE_SEC * USEC_PER_SEC)
 
 typedef enum SubmitStatus {
         SUBMIT_REJECTED = 0, /* permanent failure */
@@ -54,41 +54,54 @@ static SubmitStatus submit_action(Engine *engine, Job *job, const char *verb) {
         return r < 300 || r == 409 || r >= 500 ? SUBMIT_RETRY : SUBMIT_REJECTED;
 }
 
-/* Submits the action until it is accepted or the deadline passes, and polls until the VM is in the wanted state. On
- * false the job's result is set. */
-static bool change_power(Engine *engine, Job *job, const char *verb, VmState wanted, uint64_t deadline) {
+/* Submits the action until it is accepted, the deadline passes or the requester has gone, and polls until the VM is in the wanted state.
+ * vm: its last status. On false the job's result is set. */
+static bool change_power(
+        Engine *engine, Job *job, Vm *vm, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
         SubmitStatus submitted = SUBMIT_RETRY;
-        Vm vm = {};
 
         job->input.deadline_usec = deadline + FINISH_USEC;
         for (;;) {
-                bool late = now_monotonic() >= deadline;
-                int r;
+                bool was_migrating = streq(vm->status, "migrating");
 
-                if (!late && submitted != SUBMIT_ACCEPTED) {
+                if (now_monotonic() < deadline && submitted != SUBMIT_ACCEPTED) {
                         SubmitStatus response = submit_action(engine, job, verb);
 
                         if (response == SUBMIT_REJECTED || response > submitted)
                                 submitted = response;
                         memcpy(why, job->result.message, sizeof(why));
                 }
-                r = engine_get_vm(engine, job, job->input.request.uuid, &vm);
-                if (r > 0 && vm_state(&vm) == wanted)
+                int r = engine_get_vm(engine, job, job->input.request.uuid, vm);
+                /* The engine also accepts the stop of a VM that it wrongly takes for down, and does nothing. */
+                if (r > 0 && wanted == VM_DOWN && vm_state(vm) == VM_DOWN &&
+                        (was_migrating || submitted != SUBMIT_ACCEPTED)) {
+                        r = engine_settle_vm(engine, job, vm);
+                        if (r < 0)
+                                return false;
+                        if (vm_state(vm) != VM_DOWN && submitted != SUBMIT_REJECTED) {
+                                submitted = SUBMIT_RETRY;
+                                COPY_STRING(why,
+                                        "The engine skipped the stop at the end of a migration. Fence the VM again");
+                        }
+                }
+                if (r > 0 && vm_state(vm) == wanted)
                         return true;
                 if (r == 0)
                         job_fail(job, "The engine no longer shows the VM; its state is unconfirmed");
                 if (r == 0 || submitted == SUBMIT_REJECTED)
                         return false;
+                if (job_has_lost_requester(job))
+                        deadline = min_usec(deadline, now_monotonic());
                 if (now_monotonic() >= deadline + (submitted > SUBMIT_RETRY ? FINISH_USEC : 0)) {
-                        if (r > 0 && vm_state(&vm) == VM_UNKNOWN)
-                                engine_describe(job, &vm);
+                        if (r > 0 && vm_state(vm) == VM_UNKNOWN)
+                                engine_describe(job, vm);
                         else if (submitted != SUBMIT_ACCEPTED)
                                 job_fail(job, "%s", why);
                         else if (r > 0)
                                 job_fail(job,
                                         "The engine accepted the %s action, but the status is still \"%s\"",
-                                        verb, vm.status);
+                                        verb, vm->status);
                         return false;
                 }
                 sleep_usec(submitted == SUBMIT_ACCEPTED ? POLL_USEC : RETRY_USEC);
@@ -100,17 +113,12 @@ static void select_login(Engine *engine, const Job *job) {
         engine->login = settings_login(&engine->settings, job->input.request.group);
 }
 
-static bool start_again(void *state, Job *job) {
-        Engine *engine = state;
-
-        select_login(engine, job);
-        return change_power(engine, job, "start", VM_RUNNING, now_monotonic() + START_USEC);
-}
-
 /* On false the job's result is set. */
 static bool refresh_vm(Engine *engine, Job *job, Vm *ret) {
         int r = engine_get_vm(engine, job, job->input.request.uuid, ret);
 
+        if (r > 0)
+                r = engine_settle_vm(engine, job, ret);
         if (r == 0)
                 job_set_result(job, WORKER_NOT_FOUND,
                         "The engine shows no VM %s, which does not prove that it is off",
@@ -118,6 +126,56 @@ static bool refresh_vm(Engine *engine, Job *job, Vm *ret) {
         if (r > 0)
                 engine_describe(job, ret);
         return r > 0;
+}
+
+/* Waits for the effect of a start that the engine may have accepted. */
+static RemoteStart await_launch(Engine *engine, Job *job, SubmitStatus submitted) {
+        uint64_t began = now_monotonic();
+        bool is_pending = submitted > SUBMIT_RETRY;
+        Vm vm;
+
+        for (;; sleep_usec(POLL_USEC)) {
+                int r = engine_get_vm(engine, job, job->input.request.uuid, &vm);
+
+                if (r == 0)
+                        job_fail(job, "The engine no longer shows the VM");
+                if (r <= 0)
+                        return r == 0 ? REMOTE_START_FAILED : REMOTE_START_UNCONFIRMED;
+                VmState state = vm_state(&vm);
+                if (state == VM_RUNNING)
+                        return REMOTE_START_DONE;
+                if (submitted == SUBMIT_REJECTED)
+                        return REMOTE_START_FAILED;
+                if (submitted == SUBMIT_ACCEPTED)
+                        job_fail(job, "The engine accepted the start action, but the status is \"%s\"",
+                                vm.status);
+                if (state == VM_DOWN && (!is_pending || now_monotonic() >= began + LAUNCH_USEC))
+                        return REMOTE_START_REFUSED;
+                if (state == VM_DOWN)
+                        continue;
+                is_pending = false;
+                if (state != VM_STARTING || now_monotonic() >= began + FINISH_USEC ||
+                        remote_is_awaited(remote_directory(DIR_MANAGER), vm.id))
+                        return REMOTE_START_UNCONFIRMED;
+        }
+}
+
+static RemoteStart start_again(void *state, Job *job) {
+        Engine *engine = state;
+
+        select_login(engine, job);
+        job->input.deadline_usec = now_monotonic() + 2 * FINISH_USEC;
+        return await_launch(engine, job, submit_action(engine, job, "start"));
+}
+
+static PowerState get_power(void *state, Job *job) {
+        Engine *engine = state;
+        Vm vm;
+
+        /* The reboot that holds the lock has stopped it, so a recent "down" is right. */
+        if (engine_get_vm(engine, job, job->input.request.uuid, &vm) <= 0)
+                return POWER_UNKNOWN;
+        return vm_state(&vm) == VM_DOWN ? POWER_OFF : vm_power(&vm) == POWER_ON ? POWER_ON : POWER_UNKNOWN;
 }
 
 /* True if the request applies to the VM's current instance. Otherwise sets the job's result. */
@@ -146,11 +204,11 @@ static void switch_off(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
                 (!refresh_vm(engine, job, vm) || !request_applies(engine, job, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
-        if (change_power(engine, job, "stop", VM_DOWN, deadline))
+        if (change_power(engine, job, vm, "stop", VM_DOWN, deadline))
                 job_succeed(job, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, PROOF);
 }
 
-static void switch_on(Engine *engine, Job *job, RemoteOperation *op, const Vm *vm) {
+static void switch_on(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
         VmState state = vm_state(vm);
 
@@ -164,9 +222,9 @@ static void switch_on(Engine *engine, Job *job, RemoteOperation *op, const Vm *v
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
         if ((state == VM_SUSPENDED || state == VM_SUSPENDING) &&
-                !change_power(engine, job, "stop", VM_DOWN, deadline))
+                !change_power(engine, job, vm, "stop", VM_DOWN, deadline))
                 return;
-        if (change_power(engine, job, "start", VM_RUNNING, deadline))
+        if (change_power(engine, job, vm, "start", VM_RUNNING, deadline))
                 job_succeed(job, WORKER_ON, PROOF);
 }
 
@@ -189,7 +247,8 @@ static RemoteBackend remote_backend(Engine *engine) {
                 .resume_usec = REMOTE_RESUME_USEC,
                 .state = engine,
                 .act = execute_request,
-                .start = start_again };
+                .start = start_again,
+                .get_power = get_power };
 }
 
 void engine_act(Engine *engine, Job *job) {

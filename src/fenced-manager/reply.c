@@ -60,6 +60,16 @@ bool vm_started_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t f
                call_usec > fence_request_usec + ((uint64_t) (date - vm->started) + 2) * USEC_PER_SEC;
 }
 
+bool vm_is_unsettled(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t left_off_usec) {
+        if (vm_state(vm) != VM_DOWN || vm->stopped <= 0) /* it has never run */
+                return false;
+        if (date < vm->stopped - 1) /* no Date header, or the engine's clock was set back */
+                return true;
+        int64_t age = date - vm->stopped;
+        bool is_ours = left_off_usec > 0 && call_usec <= left_off_usec + (uint64_t) (age + 2) * USEC_PER_SEC;
+        return age < VM_SETTLE_SEC && !is_ours;
+}
+
 /* Returns false and "" if the element is missing or its text does not fit. */
 static bool take_text(const xmlNode *n, char *ret, size_t size) {
         _cleanup_(xmlFreep) xmlChar *text = n ? xmlNodeGetContent(n) : NULL;
@@ -104,6 +114,8 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
         take_status(n, vm.status, sizeof(vm.status));
         if (take_text(xml_child(n, "start_time"), time, sizeof(time)))
                 vm.started = parse_time(time);
+        if (take_text(xml_child(n, "stop_time"), time, sizeof(time)))
+                vm.stopped = parse_time(time);
         *ret = vm;
         return true;
 }

@@ -12,7 +12,7 @@ typedef struct Vm {
         char id[DOMAIN_UUID_SIZE]; /* in lower case; also the UUID of the domain on its host */
         char name[DOMAIN_NAME_SIZE]; /* "" if too long for any request */
         char status[32]; /* as reported, or "" */
-        int64_t started; /* seconds, on the engine's clock; 0: not reported */
+        int64_t started, stopped; /* seconds, on the engine's clock; 0: not reported */
 } Vm;
 
 typedef enum VmState {
@@ -32,6 +32,13 @@ PowerState vm_power(const Vm *vm);
 /* True only if the VM certainly started after fence_request_usec. call_usec is the start of the call that returned the
  * VM (both CLOCK_BOOTTIME), and `date` is the Date header of its response. */
 bool vm_started_after(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t fence_request_usec);
+
+/* At the end of a live migration, engines up to 4.5.7 can report "down" until they next poll the destination, every 15 seconds. */
+#define VM_SETTLE_SEC 20
+
+/* True if the VM is reported as down, but may be running for that reason. date, call_usec: as above. left_off_usec: when a stop of our
+ * own was last confirmed (CLOCK_BOOTTIME), or 0. */
+bool vm_is_unsettled(const Vm *vm, int64_t date, uint64_t call_usec, uint64_t left_off_usec);
 
 /* Parses a <vm> or <vms> document; -EBADMSG for anything else. The caller frees *ret. */
 int reply_vms(const char *xml, size_t size, Vm **ret, size_t *ret_n);

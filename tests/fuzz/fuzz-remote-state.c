@@ -27,17 +27,17 @@ typedef struct Platform {
         unsigned n_calls;
 } Platform;
 
-static bool start(void *state, Job *j) {
+static RemoteStart start(void *state, Job *j) {
         Platform *p = state;
 
         p->n_calls++;
         check(job_check(j));
-        return p->works;
+        return p->works ? REMOTE_START_DONE : REMOTE_START_FAILED;
 }
 
 static void act(void *state, Job *j, RemoteOperation *op) {
         check(remote_begin(op, j, true) == 0);
-        if (start(state, j))
+        if (start(state, j) == REMOTE_START_DONE)
                 job_succeed(j, WORKER_OFF_PROVEN, "state");
 }
 

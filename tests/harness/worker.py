@@ -23,7 +23,7 @@ RESULTS = ('failed', 'unreachable', 'ok', 'not-found', 'ambiguous', 'found', 'of
 POWER = ('unknown', 'on', 'off', 'not-here')
 KINDS = {   # job kind, and the action of its request
     'ping': (1, 0), 'resolve': (2, 0), 'list': (4, 0), 'off': (3, 1), 'reboot': (3, 2), 'on': (3, 3), 'port': (7, 0), 'ports': (9, 0)}
-READY, DEAD, WAITING, RESULT = 1, 3, 6, 7
+READY, DEAD, START_RECORDED, WAITING, RESULT = 1, 3, 5, 6, 7
 
 
 def header(message):
@@ -78,7 +78,7 @@ class Worker:
         begin = time.monotonic()
         self.send(job, target, deadline, question, asked, group)
         while (e := self.event()).kind != RESULT:
-            if e.kind != WAITING:
+            if e.kind not in (START_RECORDED, WAITING):
                 self.grant(again)
         records = [RECORD.unpack(self.socket.recv(RECORD.size, socket.MSG_WAITALL)) for _ in range(e.n_records)]
         self.messages.append(text(e.message))

@@ -4,6 +4,8 @@
 import time
 from xml.sax.saxutils import escape
 
+from machines import Clock
+
 HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 ACTIONS = ('reboot', 'migrate', 'reset', 'shutdown', 'start', 'stop', 'suspend')
 COLLECTIONS = ('clusters', 'datacenters', 'events', 'hosts', 'storagedomains', 'templates', 'vmpools', 'vms')
@@ -37,14 +39,18 @@ def state(status, version):
     return f'    <status>{status}</status>\n'
 
 
+def moment(name, seconds):
+    return time.strftime(f'    <{name}>%Y-%m-%dT%H:%M:%S.000Z</{name}>\n', time.gmtime(seconds)) if seconds else ''
+
+
 def vm(base, machine, version):
     href = f'{base}/vms/{machine.id}'
     links = ''.join(f'        <link href="{href}/{action}" rel="{action}"/>\n' for action in ACTIONS)
-    started = time.strftime('    <start_time>%Y-%m-%dT%H:%M:%S.000Z</start_time>\n', time.gmtime()) if machine.fresh else ''
+    times = moment('start_time', machine.fresh and Clock.now()) + moment('stop_time', machine.stop_time)
     return (f'<vm href="{href}" id="{machine.id}">\n    <actions>\n{links}    </actions>\n'
             f'    <name>{escape(machine.name)}</name>\n'
             f'    <display>\n        <monitors>1</monitors>\n        <type>vnc</type>\n    </display>\n'
-            f'{started}{state(machine.status, version)}</vm>\n')
+            f'{times}{state(machine.status, version)}</vm>\n')
 
 
 def vms(base, machines, version):

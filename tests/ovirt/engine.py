@@ -23,6 +23,7 @@ A command is a line of words, quoted as for a shell; it comes over `control` or 
     misbehave HOW [REGEX [TIMES]]   to requests like "GET /ovirt-engine/api/vms?search=name=web1" (percent-decoded) that
                                 contain REGEX
     behave
+    clock SECONDS               the engine's clock is so far ahead of ours
     expire                      invalidates all tokens and cookies issued so far
     certificate good|expired|foreign-name|foreign-ca|none   for new connections; none: TLS never begins
     release 3.5|3.6|4.1|4.3|4.4.7|4.5   3.x knows API 3 only, and no tokens; 4.1 and 4.3 both, later ones only API 4. For their
@@ -42,10 +43,15 @@ Keys of a VM:
     may=yes|no (yes)            fence@internal may stop and start it
     backup=yes|no (no)          it cannot be started, and "stop" needs <force>, which 4.3 ignores
     fresh=yes|no (no)           it has just been started; otherwise replies have no start time
+    room=yes|no (yes)           no: the engine finds no host to start it on
+    stopped=SECONDS             its stop time was so long ago; otherwise only a "stop" gives it one
+    migrated=SECONDS            it runs, but is reported as down for so long, as by 4.5.7 at the end of a migration
+    migrates=SECONDS            the same begins just before the next "stop", which the engine then skips
     pooled=yes|no (no)          a member of a pool, on which the user's role is inherited
 
-HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), or a
-file of tests/data/ovirt: a recorded real reply. After executing the request: large (10 MB), half, slow, lost (no answer)."""
+HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), delayed
+(by ten seconds), or a file of tests/data/ovirt: a recorded real reply. After executing the request: large (10 MB), half, slow,
+lost (no answer)."""
 
 import collections
 import http.server
@@ -67,7 +73,7 @@ import web
 
 User = collections.namedtuple('User', 'name password admin')
 USERS = (User('admin@internal', 'secret', True), User('fence@internal', 'secret', False), User('fence@ovirt@internalsso', 'secret', False))
-MISBEHAVIOURS = ('unauthorized', 'error', 'html', 'redirect', 'fault', 'silent', 'large', 'half', 'slow', 'lost',
+MISBEHAVIOURS = ('unauthorized', 'error', 'html', 'redirect', 'fault', 'silent', 'delayed', 'large', 'half', 'slow', 'lost',
                  *(name for name in os.listdir(web.REPLIES) if name.endswith('.xml')))
 VERSIONS = {'3.5': (3,), '3.6': (3,), '4.1': (3, 4), '4.3': (3, 4), '4.4.7': (4,), '4.5': (4,)}
 YES = {'yes': True, 'no': False}
@@ -162,9 +168,16 @@ class Control:
     def change(self, vm, words):
         for word in words:
             key, value = word.split('=', 1)
-            if key == 'takes':
+            if key == 'migrated':
+                vm.end_migration(float(value))
+                continue
+            if key == 'stopped':
+                key, value = 'stop_time', machines.Clock.now() - float(value)
+            elif key == 'migrates':
+                value = float(value)
+            elif key == 'takes':
                 value = None if value == 'never' else float(value)
-            elif key in ('tasks', 'granted', 'may', 'backup', 'pooled', 'fresh'):
+            elif key in ('tasks', 'granted', 'may', 'backup', 'pooled', 'fresh', 'room'):
                 value = YES[value]
             elif key == 'status':
                 vm.coming = None
@@ -198,6 +211,10 @@ class Control:
 
     def do_behave(self):
         self.engine.rules.clear()
+
+    @staticmethod
+    def do_clock(seconds):
+        machines.Clock.ahead = float(seconds)
 
     def do_expire(self):
         self.engine.sessions.clear()

@@ -15,6 +15,16 @@ NOT_RUNNING = 'VM is not running.'
 IS_RUNNING = 'Cannot run VM. VM is running.'
 BACKUP = 'Cannot stop VM. The VM is during a backup operation.'
 LOCKED = 'Cannot run VM. Related operation is currently in progress.'
+NO_ROOM = 'Cannot run VM. There is no host that satisfies current scheduling constraints.'
+
+
+class Clock:
+    """The engine's time of day."""
+    ahead = 0.0
+
+    @classmethod
+    def now(cls):
+        return time.time() + cls.ahead
 
 
 class Refused(Exception):
@@ -34,6 +44,9 @@ class Machine:
         self.fresh = False          # its start time is the time of the reply
         self.backup = False         # a backup is in progress
         self.pooled = False         # a member of a pool, on which the user's role is inherited
+        self.room = True            # a host has the memory to start it
+        self.migrates = None        # its migration ends just before the next stop; see end_migration()
+        self.stop_time = None       # of Clock
         self.coming = None          # the status after that time
         self.due = None
 
@@ -50,6 +63,13 @@ class Machine:
     def arrive(self):
         if self.coming is not None:
             self.status, self.coming, self.due = self.coming, None, None
+            if self.status == 'down':
+                self.stop_time = Clock.now()
+
+    def end_migration(self, seconds):
+        """The VM runs on, but the engine takes it for down until it polls the destination."""
+        self.status, self.coming, self.due = 'down', 'up', time.monotonic() + seconds
+        self.stop_time, self.migrates = Clock.now(), None
 
     def become(self, status, meanwhile):
         self.coming = status
@@ -58,6 +78,8 @@ class Machine:
         self.settle()
 
     def stop(self):
+        if self.migrates:
+            self.end_migration(self.migrates)
         if self.status in BUSY:
             raise Refused(SAVING)
         if self.status != 'down' and self.status not in STOPPABLE:
@@ -70,6 +92,8 @@ class Machine:
             raise Refused(LOCKED)
         if self.status not in ('down', 'suspended', 'paused'):
             raise Refused(IS_RUNNING)
+        if not self.room:
+            raise Refused(NO_ROOM)
         self.become('up', 'powering_up')
 
     def reset(self):

@@ -8,6 +8,7 @@ import os
 import re
 import secrets
 import ssl
+import time
 import urllib.parse
 
 import documents
@@ -44,6 +45,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         """The engine has a log of its own."""
+
+    def date_time_string(self, timestamp=None):
+        return super().date_time_string(machines.Clock.now())
 
     def do_GET(self):
         self.serve()
@@ -200,6 +204,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if how and how.endswith('.xml'):
             with open(os.path.join(REPLIES, how), 'rb') as file:
                 raise Answer(200, file.read())
+        if how == 'delayed':
+            time.sleep(10)
         if how == 'silent':
             with self.engine.changed:
                 self.engine.until(lambda: not self.engine.rules)

@@ -55,6 +55,7 @@ typedef struct BackendType {
         const char *name; /* FENCE_BACKEND */
         uint32_t supported_jobs; /* 1 << WorkerJobKind for each supported kind */
         bool is_peer; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
+        bool is_platform; /* an engine or fence agents, whose workers serialize the operations on a domain too */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
         void (*restart)(Task *t, Restart restart, uint32_t wait_msec);
@@ -111,7 +112,8 @@ void task_restart(Task *t, Restart restart, uint32_t wait_msec);
 
 /* Nothing waits for the task any more. It continues without delaying others; a peer drops it unless it has started. */
 void task_let_wait(Task *t);
-/* The requester of a granted "on", or of a reboot that waits for its start, has gone. The task continues, but drops a start that needs an open request. */
+/* The requester of a granted "on", or of a reboot that waits for its start, has gone. The task continues, but drops a start that needs an open request.
+ * On a platform, this applies to every operation, which then submits its action no further time. */
 void task_hang_up(Task *t);
 
 /* The handler is no longer called. A task that was not granted has no effect. Accepts NULL, returns NULL. */

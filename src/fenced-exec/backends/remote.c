@@ -26,11 +26,13 @@ static const struct {
         const char *address;
         QueueKind kind;
 } remotes[_BACKEND_KIND_MAX] = {
-        [BACKEND_RHEVM] = { "RHEV-M", { "rhevm", REMOTE_JOBS, no_socket, no_answer, connect_worker } },
-        [BACKEND_OVIRT] = { "oVirt", { "ovirt", REMOTE_JOBS, no_socket, no_answer, connect_worker } },
+        [BACKEND_RHEVM] = { "RHEV-M",
+                { "rhevm", REMOTE_JOBS, no_socket, no_answer, connect_worker, .is_platform = true } },
+        [BACKEND_OVIRT] = { "oVirt",
+                { "ovirt", REMOTE_JOBS, no_socket, no_answer, connect_worker, .is_platform = true } },
         [BACKEND_DELEGATE] = { "Fence agents",
                 { "delegate", REMOTE_JOBS, "fence-virt-delegate.socket is not running",
-                        "no fence agent answers", connect_worker } },
+                        "no fence agent answers", connect_worker, .is_platform = true } },
 };
 
 int remote_backend_new(sd_event *event, const char *socket_path, const Settings *settings, Backend **ret) {

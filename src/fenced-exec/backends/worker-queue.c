@@ -9,6 +9,8 @@
 
 /* Time allowed for a restart of the service that the workers connect to. */
 #define RESTART_USEC (5 * USEC_PER_SEC)
+/* A platform that is silent may be busy with a login. Its workers report a hung call before this time. */
+#define PLATFORM_LOGIN_USEC (60 * USEC_PER_SEC)
 
 /* The pause before each ping of a backend with an error doubles from the first to the second. */
 #define RECHECK_MIN_USEC USEC_PER_SEC
@@ -219,7 +221,7 @@ static void queue_hang_up(Task *t) {
         QueuedJob *job = (QueuedJob *) t;
 
         job->is_hung_up = true;
-        if (!job->slot || !queue_of(job)->is_direct)
+        if (!job->slot || !(queue_of(job)->is_direct || queue_of(job)->kind->is_platform))
                 return;
         queue_let_wait(t);
         worker_hang_up(job->slot->worker);
@@ -559,7 +561,7 @@ static void notify_unresponsive(JobList *list) {
 
 static void mark_unresponsive(WorkerQueue *q, uint64_t now) {
         q->backend.unresponsive = true;
-        q->backend.recovery_usec = now + RESTART_USEC;
+        q->backend.recovery_usec = now + (q->kind->is_platform ? PLATFORM_LOGIN_USEC : RESTART_USEC);
         log_warning("%s: %s. Requests for its domains wait until their deadlines.", q->backend.address,
                 q->kind->unresponsive_error);
         notify_unresponsive(&q->active);
@@ -645,6 +647,7 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
         q->is_direct = uri_is_local_qemu(address);
         q->type = (BackendType){ .name = kind->name,
                 .supported_jobs = kind->supported_jobs,
+                .is_platform = kind->is_platform,
                 .submit = queue_submit,
                 .grant = queue_grant,
                 .restart = queue_restart,

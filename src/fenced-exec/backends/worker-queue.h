@@ -30,6 +30,7 @@ typedef struct QueueKind {
         void (*free_slot)(Backend *b, sd_event_source **ret);
         /* It may be pinged without a request. Not so where a ping logs in, since repeated failures can lock the account */
         bool may_recheck;
+        bool is_platform; /* see BackendType */
 } QueueKind;
 
 /* Hosts that delegate to fence agents often lack libvirt, so its errors do not count there. */

@@ -42,6 +42,7 @@ struct Operation {
         bool revoked; /* no longer wanted, and the peer was sent a cancellation */
         bool is_starting; /* a reboot has killed the domain and may start it, or an "on" was granted */
         bool is_slow; /* that start has taken SLOW_START_USEC */
+        bool is_abandoned; /* on a platform: it was granted, and has lost its requester */
         uint64_t open_until_usec; /* a reboot: only its worker may report success before that */
         char why_waiting[WORKER_MESSAGE_SIZE]; /* of WORKER_EVENT_WAITING, or "" */
         WorkerEvent death; /* of a reboot: WORKER_EVENT_DEAD */
@@ -133,12 +134,12 @@ static bool has_target(const Operation *op, const char *uuid) {
 }
 
 /* The oldest operation on this domain that holds up the later ones. A peer serializes its operations itself, and so do the workers
- * after a slow start. */
+ * after a slow start, and those of a platform. */
 static Operation *find_first_queued(const OperationQueue *queue, const char *uuid) {
         Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
-                if (has_target(op, uuid) && !op->backend->type->is_peer && !op->is_slow)
+                if (has_target(op, uuid) && !op->backend->type->is_peer && !op->is_slow && !op->is_abandoned)
                         break;
         return op;
 }
@@ -495,6 +496,15 @@ static void run_next(OperationQueue *queue, const char *uuid) {
                 operation_fail(op, WORKER_FAILED, "too many jobs are waiting");
 }
 
+/* Its worker may now wait for the requester's next attempt, so that must not be queued behind it. */
+static void abandon_on_platform(Operation *op) {
+        if (!op->backend->type->is_platform || !is_granted(op) || restart_is_awaited(op) ||
+                TAKE(op->is_abandoned, true))
+                return;
+        task_hang_up(op->task);
+        run_next(op->queue, op->request.uuid);
+}
+
 /* A granted operation continues past the deadline. Whoever executes it writes the record when it ends. */
 static void answer_late(Operation *op) {
         WorkerEvent late = { .kind = WORKER_EVENT_RESULT, .result = WORKER_UNFINISHED };
@@ -509,6 +519,7 @@ static void answer_late(Operation *op) {
                 COPY_STRING(late.message, op->why_waiting);
         task_let_wait(op->task);
         answer_waiters(op, &late);
+        abandon_on_platform(op);
 }
 
 static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -680,6 +691,7 @@ void waiter_revoke(Waiter *waiter) {
         if (is_granted(op) && (op->request.action == ACTION_ON ? !has_requester(op)
                                                                : stays_open(op) && !restart_is_awaited(op)))
                 task_hang_up(op->task);
+        abandon_on_platform(op);
 }
 
 Waiter *waiter_free(Waiter *waiter) {

@@ -4,9 +4,12 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "state/files.h"
 #include "worker/stored-result.h"
 
+#include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/socket.h>
@@ -48,11 +51,31 @@ static bool fence_record_satisfies(StateDir directory, Job *job, const char *pro
 
 /* Change this whenever Progress changes. Files of other versions are ignored. */
 #define PROGRESS_VERSION "remote 1"
-#define LOCK_SUFFIX      ".lock"
+
+#define LOCK_SUFFIX       ".lock"
+#define LEFT_OFF_SUFFIX   ".off" /* has remote_left_off_usec() */
+#define UNANSWERED_SUFFIX ".unanswered" /* exists until a requester has learnt of the stop for a reboot */
 
 /* How long a resumed operation may retry its action. */
 #define RETRY_USEC           (30 * USEC_PER_SEC)
 #define SEARCH_INTERVAL_USEC (10 * USEC_PER_SEC)
+#define POLL_USEC            (100 * USEC_PER_MSEC)
+
+/* How long a reboot that has lost its requester leaves the machine off for the cluster's next attempt. That attempt would otherwise
+ * have to stop the new instance, and would time out like the first. */
+#define NEXT_ATTEMPT_USEC (60 * USEC_PER_SEC)
+
+/* The pause between two attempts at a start doubles from the first to the second. */
+#define START_PAUSE_MIN_USEC USEC_PER_SEC
+#define START_PAUSE_MAX_USEC (30 * USEC_PER_SEC)
+/* For this long, the attempts also go on if the service is being stopped. Otherwise they last for JOB_FINISH_USEC. */
+#define START_INSIST_USEC (60 * USEC_PER_SEC)
+
+/* A request announces itself with a read lock on this byte of the lock file, which ends with its process. */
+typedef enum LockWaiter {
+        WAITER_OFF,
+        WAITER_START, /* "on", or a reboot of the new instance */
+} LockWaiter;
 
 /* on and off: GRANTED, DEAD (if it has stopped a machine), RECORDED. A reboot passes through RESTARTING before RECORDED. */
 typedef enum RemotePhase {
@@ -72,8 +95,11 @@ typedef struct Progress {
 } Progress;
 
 struct RemoteOperation {
-        int fd; /* locked */
+        StateDir directory;
+        int fd; /* the lock file */
         Progress progress;
+        uint64_t
+                start_usec; /* when a start was last under way (CLOCK_BOOTTIME); follows the progress in the file */
 };
 
 StateDir remote_directory(StateDir dir) {
@@ -85,23 +111,96 @@ static void operation_close(RemoteOperation *op) {
         op->fd = safe_close(op->fd);
 }
 
-/* how: for flock(). */
-static int operation_open(StateDir directory, const char *uuid, int how, RemoteOperation *ret) {
-        char name[WIRE_UUID_SIZE + sizeof(LOCK_SUFFIX)];
+static const char *file_name(const char *uuid, const char *suffix, char ret[static NAME_MAX]) {
+        (void) snprintf(ret, NAME_MAX, "%.36s%s", uuid, suffix);
+        return ret;
+}
+#define FILE_NAME(uuid, suffix) file_name(uuid, suffix, (char[NAME_MAX]){})
+
+uint64_t remote_left_off_usec(StateDir directory, const char *uuid) {
+        _cleanup_close_ int fd = state_open(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX), O_RDONLY);
+        uint64_t usec;
+
+        if (fd < 0)
+                return 0;
+        return pread(fd, &usec, sizeof(usec), 0) == sizeof(usec) ? usec : REMOTE_LEFT_OFF_UNDATED;
+}
+
+static void mark_left_off(StateDir directory, const char *uuid) {
+        _cleanup_close_ int fd = state_open(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX), O_WRONLY | O_CREAT);
+        uint64_t usec = now_boottime();
+
+        if (fd < 0 || pwrite(fd, &usec, sizeof(usec), 0) != sizeof(usec))
+                log_warning("Cannot note that %s is off. Check the free space of /run", uuid);
+}
+
+void remote_forget_left_off(StateDir directory, const char *uuid) {
+        (void) state_remove(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX));
+}
+
+static struct flock waiter_lock(LockWaiter waiter, short type) {
+        return (struct flock){ .l_type = type, .l_whence = SEEK_SET, .l_start = waiter, .l_len = 1 };
+}
+
+static void announce_waiter(int fd, LockWaiter waiter) {
+        struct flock lock = waiter_lock(waiter, F_RDLCK);
+
+        if (fcntl(fd, F_OFD_SETLK, &lock) < 0)
+                (void) log_warning_errno(errno, "Cannot announce a request to the earlier operation: %m");
+}
+
+/* Also sees the announcement of this process, which may be finishing the operation of a dead worker. */
+static bool has_waiter(StateDir directory, const char *uuid, LockWaiter waiter) {
+        _cleanup_close_ int fd = state_open(directory, FILE_NAME(uuid, LOCK_SUFFIX), O_RDWR);
+        struct flock lock = waiter_lock(waiter, F_WRLCK);
+
+        return fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) >= 0 && lock.l_type != F_UNLCK;
+}
+
+bool remote_is_awaited(StateDir directory, const char *uuid) {
+        return has_waiter(directory, uuid, WAITER_OFF) || has_waiter(directory, uuid, WAITER_START);
+}
+
+static Progress read_progress(int fd) {
         Progress progress;
 
-        (void) snprintf(name, sizeof(name), "%.36s" LOCK_SUFFIX, uuid);
-        _cleanup_close_ int fd = state_open(directory, name, O_RDWR | O_CREAT);
-        if (fd < 0)
-                return fd;
-        if (TEMP_FAILURE_RETRY(flock(fd, how)) < 0)
-                return -errno;
         if (pread(fd, &progress, sizeof(progress), 0) != sizeof(progress) ||
                 memcmp(progress.version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION)) != 0 ||
                 progress.phase > PHASE_RECORDED)
-                progress = (Progress){};
-        *ret = (RemoteOperation){ .fd = TAKE(fd, -1), .progress = progress };
+                return (Progress){};
+        return progress;
+}
+
+static int operation_open(StateDir directory, const char *uuid, RemoteOperation *op) {
+        int fd = state_open(directory, FILE_NAME(uuid, LOCK_SUFFIX), O_RDWR | O_CREAT);
+
+        if (fd < 0)
+                return fd;
+        *op = (RemoteOperation){ .directory = directory, .fd = fd };
         return 0;
+}
+
+/* -EWOULDBLOCK: another process has the lock. */
+static int operation_try_lock(RemoteOperation *op) {
+        if (flock(op->fd, LOCK_EX | LOCK_NB) < 0)
+                return -errno;
+        op->progress = read_progress(op->fd);
+        if (pread(op->fd, &op->start_usec, sizeof(op->start_usec), sizeof(Progress)) !=
+                sizeof(op->start_usec))
+                op->start_usec = 0;
+        return 0;
+}
+
+static void save_start_time(RemoteOperation *op) {
+        op->start_usec = now_boottime();
+        if (pwrite(op->fd, &op->start_usec, sizeof(op->start_usec), sizeof(Progress)) !=
+                sizeof(op->start_usec))
+                log_warning("Cannot save the time of the start of %s. Check the free space of /run",
+                        op->progress.request.uuid);
+}
+
+bool remote_was_started_since(const RemoteOperation *op, uint64_t usec) {
+        return op->start_usec >= usec;
 }
 
 /* A failure must not prevent fencing. It only loses the ability to resume. */
@@ -126,31 +225,113 @@ int remote_begin(RemoteOperation *op, Job *job, bool ran) {
                 return r;
         op->progress = (Progress){ .ran = ran, .request = job->input.request };
         save_phase(op, PHASE_GRANTED);
+        if (job->input.request.action == ACTION_ON)
+                remote_forget_left_off(op->directory, job->input.request.uuid);
         return 0;
 }
 
 static void change_power(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
+        const FenceRequest *request = &job->input.request;
         bool was_running = op->progress.ran; /* when a dead worker began */
 
         backend->act(backend->state, job, op);
-        if (!job->granted ||
-                (job->result.result != WORKER_OFF_PROVEN && job->result.result != WORKER_ALREADY_OFF))
+        if (!job->granted)
                 return;
+        if (request->action == ACTION_ON)
+                save_start_time(op);
+        if (job->result.result != WORKER_OFF_PROVEN && job->result.result != WORKER_ALREADY_OFF)
+                return;
+        if (request->action == ACTION_REBOOT)
+                (void) state_touch(backend->directory, FILE_NAME(request->uuid, UNANSWERED_SUFFIX), 0);
+        mark_left_off(backend->directory, request->uuid);
         /* Never written in a later phase, when it would also cover requests for the restarted machine. */
-        fence_record_write(backend->directory, &job->input.request);
+        fence_record_write(backend->directory, request);
         if (was_running || job->result.result == WORKER_OFF_PROVEN)
                 save_phase(op, PHASE_DEAD);
 }
 
-static void restart_machine(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
+/* Workers block SIGTERM during a job. */
+static bool is_terminating(void) {
+        sigset_t pending;
+
+        return sigpending(&pending) >= 0 && sigismember(&pending, SIGTERM) > 0;
+}
+
+static void await_next_attempt(StateDir directory, Job *job) {
+        const char *uuid = job->input.request.uuid;
+        uint64_t end = now_monotonic() + NEXT_ATTEMPT_USEC;
+
+        job_trace(job, "The requester has gone. Waiting for its next attempt before the restart.");
+        while (state_exists(directory, FILE_NAME(uuid, UNANSWERED_SUFFIX)) &&
+                !remote_is_awaited(directory, uuid) && !is_terminating() && wait_interval(POLL_USEC, end))
+                ;
+}
+
+static bool may_restart(const RemoteBackend *backend, Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        if (has_waiter(backend->directory, request->uuid, WAITER_OFF) || !job_may_start_again(job))
+                return false;
+        if (job_has_lost_requester(job))
+                await_next_attempt(backend->directory, job);
+        /* On a slow platform, the wait for the start would use up the rest of the requester's time. */
+        else if (now_boottime() > request->received_usec + 2 * SLOW_START_USEC)
+                job_allow_early_reply(job);
+        return !has_waiter(backend->directory, request->uuid, WAITER_OFF);
+}
+
+/* Returns false if there is to be no further attempt. */
+static bool pause_before_start(StateDir directory, const Job *job, uint64_t began_usec, uint64_t usec) {
+        uint64_t end = now_monotonic() + usec;
+
+        do
+                if (remote_is_awaited(directory, job->input.request.uuid) ||
+                        now_monotonic() >=
+                                began_usec + (is_terminating() ? START_INSIST_USEC : JOB_FINISH_USEC))
+                        return false;
+        while (wait_interval(POLL_USEC, end));
+        return true;
+}
+
+/* A platform refuses a start while it lacks memory or storage for the machine, or during its backup. */
+static bool start_repeatedly(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
+        const char *uuid = job->input.request.uuid;
+        uint64_t began_usec = now_monotonic();
+
+        for (uint64_t usec = START_PAUSE_MIN_USEC;; usec = min_usec(2 * usec, START_PAUSE_MAX_USEC)) {
+                remote_forget_left_off(backend->directory, uuid);
+                RemoteStart start = backend->start(backend->state, job);
+
+                if (start == REMOTE_START_REFUSED)
+                        mark_left_off(backend->directory, uuid);
+                else
+                        save_start_time(op);
+                if (start == REMOTE_START_DONE || start == REMOTE_START_FAILED)
+                        return start == REMOTE_START_DONE;
+                if (usec == START_PAUSE_MIN_USEC)
+                        log_warning("Failed to restart %s, trying again for up to an hour: %s",
+                                job->input.request.name, job->result.message);
+                if (!pause_before_start(backend->directory, job, began_usec, usec))
+                        return false;
+        }
+}
+
+bool remote_undo_stop(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
+        if (job->input.request.action != ACTION_REBOOT ||
+                has_waiter(backend->directory, job->input.request.uuid, WAITER_OFF))
+                return false;
+        return start_repeatedly(backend, op, job);
+}
+
+static void restart_machine(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
         char why[WORKER_MESSAGE_SIZE];
 
-        if (op->progress.phase == PHASE_DEAD && (wanted_off || !job_may_start_again(job))) {
+        if (op->progress.phase == PHASE_DEAD && !may_restart(backend, job)) {
                 job_set_message(job, "Not restarted: another request wants it off");
                 return;
         }
         save_phase(op, PHASE_RESTARTING);
-        if (backend->start(backend->state, job)) {
+        if (start_repeatedly(backend, op, job)) {
                 job_succeed(job, WORKER_REBOOTED, backend->proof);
                 return;
         }
@@ -168,38 +349,36 @@ static void record_result(RemoteOperation *op, Job *job) {
 }
 
 /* Continues from the current phase. */
-static void run_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
+static void run_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
         if (op->progress.phase < PHASE_DEAD)
                 change_power(backend, op, job);
         if (op->progress.phase >= PHASE_DEAD) {
                 job_succeed(job, WORKER_OFF_PROVEN, backend->proof);
                 if (job->input.request.action == ACTION_REBOOT)
-                        restart_machine(backend, op, job, wanted_off);
+                        restart_machine(backend, op, job);
         }
         record_result(op, job);
 }
 
-static void resume_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job, bool wanted_off) {
+static void resume_operation(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
         const FenceRequest *request = &job->input.request;
 
-        if (job_begin(job) < 0)
-                return;
+        job->granted = true; /* to the dead worker */
         job->input.deadline_usec = now_monotonic() + RETRY_USEC;
         if (now_monotonic() > request->deadline_usec + backend->resume_usec)
                 job_fail(job,
                         "The worker died, and the operation was not resumed in time. Check the machine's state");
-        else if (wanted_off && request->action == ACTION_ON)
+        else if (request->action == ACTION_ON && has_waiter(backend->directory, request->uuid, WAITER_OFF))
                 job_fail(job, "The worker died, and another request wants the machine off");
         else {
-                run_operation(backend, op, job, wanted_off);
+                run_operation(backend, op, job);
                 return;
         }
         record_result(op, job);
 }
 
 /* Resumes an operation for which no executor is waiting. */
-static void resume_abandoned(
-        const RemoteBackend *backend, RemoteOperation *op, Audit *audit, bool wanted_off) {
+static void resume_abandoned(const RemoteBackend *backend, RemoteOperation *op, Audit *audit) {
         Job job = { .fd = -1,
                 .audit = audit,
                 .input = { .kind = WORKER_JOB_ACT,
@@ -208,7 +387,7 @@ static void resume_abandoned(
 
         job_reset(&job);
         if (job_check(&job))
-                resume_operation(backend, op, &job, wanted_off);
+                resume_operation(backend, op, &job);
         else
                 save_phase(op, PHASE_NONE);
 }
@@ -217,30 +396,106 @@ static bool is_same_request(const FenceRequest *a, const FenceRequest *b) {
         return memcmp(a->id, b->id, sizeof(a->id)) == 0 && a->received_usec == b->received_usec;
 }
 
-void remote_act(const RemoteBackend *backend, Job *job) {
-        const FenceRequest *request = &job->input.request;
-        _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
-        /* A request that waits here too long is no longer granted. */
-        job_trace(job, "Taking the lock of the machine, which an earlier operation may hold.");
-        int r = operation_open(backend->directory, request->uuid, LOCK_EX, &op);
+static void mark_answered(const RemoteBackend *backend, const Job *job) {
+        (void) state_remove(backend->directory, FILE_NAME(job->input.request.uuid, UNANSWERED_SUFFIX));
+}
 
+/* For a reboot, while another one has stopped the machine and is left to restart it. Sets the result on true. */
+static bool is_satisfied_by_holder(const RemoteBackend *backend, const RemoteOperation *op, Job *job,
+        const Progress *holder, uint64_t *next_query_usec) {
+        char id[AUDIT_ID_SIZE];
+
+        if (fence_record_satisfies(backend->directory, job, backend->proof))
+                return true;
+        if (now_monotonic() < *next_query_usec)
+                return false;
+        PowerState power = backend->get_power(backend->state, job);
+        *next_query_usec = now_monotonic() + USEC_PER_SEC;
+        job_reset(job);
+        if (power == POWER_ON)
+                announce_waiter(op->fd, WAITER_START);
+        if (power != POWER_OFF)
+                return false;
+        audit_id_text(holder->request.id, id);
+        job_succeed(job, WORKER_ALREADY_FENCED, backend->proof);
+        job_set_message(job, "Still off after the request %s, which will restart it", id);
+        return true;
+}
+
+static bool is_restarting(const Progress *progress) {
+        return progress->request.action == ACTION_REBOOT &&
+               (progress->phase == PHASE_DEAD || progress->phase == PHASE_RESTARTING);
+}
+
+/* On false the job's result is set. */
+static bool take_lock(const RemoteBackend *backend, Job *job, RemoteOperation *op) {
+        const FenceRequest *request = &job->input.request;
+        uint64_t next_query_usec = 0;
+        int r = operation_open(backend->directory, request->uuid, op);
+
+        job_trace(job, "Taking the lock of the machine, which an earlier operation may hold.");
+        if (r >= 0 && request->action != ACTION_REBOOT)
+                announce_waiter(op->fd, request->action == ACTION_OFF ? WAITER_OFF : WAITER_START);
+        while (r >= 0 && (r = operation_try_lock(op)) == -EWOULDBLOCK) {
+                const Progress holder = read_progress(op->fd);
+
+                r = 0;
+                /* The executor has granted this job before, so it waits for the result without a deadline. */
+                if (is_same_request(request, &holder.request))
+                        sleep_usec(POLL_USEC);
+                else if (request->action == ACTION_REBOOT && is_restarting(&holder) &&
+                         is_satisfied_by_holder(backend, op, job, &holder, &next_query_usec)) {
+                        mark_answered(backend, job);
+                        return false;
+                } else if (job_is_abandoned(job) || !wait_interval(POLL_USEC, job->input.deadline_usec)) {
+                        job_fail(job,
+                                "An earlier operation on the machine did not end in time; nothing was started");
+                        return false;
+                }
+        }
         if (r < 0) {
                 errno = -r;
                 job_fail(job, "Cannot lock the domain in %s: %m", state_dir_path(backend->directory));
-                return;
         }
-        if (op.progress.phase != PHASE_NONE && is_same_request(request, &op.progress.request)) {
+        return r >= 0;
+}
+
+static void withdraw_announcements(const RemoteOperation *op) {
+        (void) fcntl(op->fd, F_OFD_SETLK, &(struct flock){ .l_type = F_UNLCK, .l_whence = SEEK_SET });
+}
+
+/* A reboot needs only the end of the old instance, but after an "off" the machine must not run. */
+static bool is_already_fenced(const RemoteBackend *backend, Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        if (request->action == ACTION_ON ||
+                (request->action == ACTION_OFF &&
+                        remote_left_off_usec(backend->directory, request->uuid) == 0))
+                return false;
+        return fence_record_satisfies(backend->directory, job, backend->proof);
+}
+
+void remote_act(const RemoteBackend *backend, Job *job) {
+        _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
+
+        if (!take_lock(backend, job, &op))
+                return;
+        if (op.progress.phase != PHASE_NONE && is_same_request(&job->input.request, &op.progress.request)) {
+                withdraw_announcements(&op);
                 if (is_unfinished(&op))
-                        resume_operation(backend, &op, job, false);
+                        resume_operation(backend, &op, job);
                 else
                         job->result = result_restore(&op.progress.result, job->input.id);
                 return;
         }
-        if (is_unfinished(&op))
-                resume_abandoned(backend, &op, job->audit, request->action == ACTION_OFF);
+        if (is_unfinished(&op)) {
+                announce_waiter(op.fd, WAITER_START); /* limits that operation to one attempt at a start */
+                resume_abandoned(backend, &op, job->audit);
+        }
+        withdraw_announcements(&op);
         op.progress = (Progress){};
-        if (request->action == ACTION_ON || !fence_record_satisfies(backend->directory, job, backend->proof))
-                run_operation(backend, &op, job, false);
+        if (!is_already_fenced(backend, job))
+                run_operation(backend, &op, job);
 }
 
 /* Opens the next unfinished operation that no process has locked. A worker that holds a lock completes the operation. */
@@ -248,7 +503,8 @@ static bool next_abandoned(StateListing *listing, RemoteOperation *op) {
         for (const char *name; (name = state_next(listing));) {
                 operation_close(op);
                 if (strlen(name) > WIRE_UUID_SIZE && streq(name + WIRE_UUID_SIZE, LOCK_SUFFIX) &&
-                        operation_open(listing->dir, name, LOCK_EX | LOCK_NB, op) >= 0 && is_unfinished(op))
+                        operation_open(listing->dir, name, op) >= 0 && operation_try_lock(op) >= 0 &&
+                        is_unfinished(op))
                         return true;
         }
         return false;
@@ -259,7 +515,7 @@ void remote_finish(const RemoteBackend *backend, Audit *audit) {
         _cleanup_listing_ StateListing listing = state_list(backend->directory);
 
         while (next_abandoned(&listing, &op))
-                resume_abandoned(backend, &op, audit, false);
+                resume_abandoned(backend, &op, audit);
 }
 
 static bool has_abandoned(StateDir directory) {

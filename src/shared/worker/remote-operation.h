@@ -5,7 +5,10 @@
  * worker dies. The file UUID.lock is the machine's lock, and holds the progress of its last operation.
  *
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
- * the job again, a worker with another request for that machine, or any worker that has become idle. */
+ * the job again, a worker with another request for that machine, or any worker that has become idle.
+ *
+ * A reboot keeps the lock until its machine runs again, but delays no other request: an "off" or "on" that waits for the lock ends
+ * the repetition of a refused start, and a reboot that finds the machine still off needs no lock. */
 
 #include "state/directories.h"
 #include "worker/job.h"
@@ -13,6 +16,13 @@
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
 
 typedef struct RemoteOperation RemoteOperation;
+
+typedef enum RemoteStart {
+        REMOTE_START_FAILED = 0, /* a repetition would not help */
+        REMOTE_START_UNCONFIRMED, /* the machine's state is unknown, or it is still starting */
+        REMOTE_START_REFUSED, /* the machine is confirmed to be still off */
+        REMOTE_START_DONE,
+} RemoteStart;
 
 typedef struct RemoteBackend {
         StateDir directory; /* shared by all workers */
@@ -22,8 +32,10 @@ typedef struct RemoteBackend {
         void *state;
         /* Powers the machine on, or off for "off" and "reboot", and sets the result. Calls remote_begin() before any change. */
         void (*act)(void *state, Job *job, RemoteOperation *op);
-        /* The start phase of a reboot; the machine may already be starting. On false the job's message is set. */
-        bool (*start)(void *state, Job *job);
+        /* One attempt at the start of a reboot; the machine may already be starting. Sets the job's message unless that is done. */
+        RemoteStart (*start)(void *state, Job *job);
+        /* The machine's state at a time after the request was received. Called without the lock. */
+        PowerState (*get_power)(void *state, Job *job);
 } RemoteBackend;
 
 /* RuntimeDirectory= of the unit, or else the fallback. */
@@ -34,6 +46,22 @@ void remote_act(const RemoteBackend *backend, Job *job);
 
 /* Like job_begin(), and saves the request. ran: the machine may be running. */
 int remote_begin(RemoteOperation *op, Job *job, bool ran);
+
+/* For a stop that may have taken effect, but has no proof: if it was for a reboot, starts the machine, so that the next attempt can fence it.
+ * True if the machine runs. */
+bool remote_undo_stop(const RemoteBackend *backend, RemoteOperation *op, Job *job);
+
+/* True if another operation may have started the machine since that time (CLOCK_BOOTTIME). */
+bool remote_was_started_since(const RemoteOperation *op, uint64_t usec);
+
+/* True if a request waits for the machine's lock, and would undo or repeat a start. */
+bool remote_is_awaited(StateDir directory, const char *uuid);
+
+/* When the machine, which fence-virt has stopped and not started since, was last confirmed off (CLOCK_BOOTTIME). Otherwise 0. */
+uint64_t remote_left_off_usec(StateDir directory, const char *uuid);
+#define REMOTE_LEFT_OFF_UNDATED UINT64_C(1) /* the time is unknown */
+/* For a backend that has seen the machine running. */
+void remote_forget_left_off(StateDir directory, const char *uuid);
 
 /* Resumes the operations of dead workers. */
 void remote_finish(const RemoteBackend *backend, Audit *audit);

@@ -25,9 +25,9 @@ static void act(void *state, Job *j, RemoteOperation *op) {
         job_succeed(j, WORKER_ALREADY_OFF, "test"); /* only the file says that it was running */
 }
 
-static bool start(void *state, Job *j) {
+static RemoteStart start(void *state, Job *j) {
         ((Calls *) state)->n_starts++;
-        return true;
+        return REMOTE_START_DONE;
 }
 
 static int on_record(const struct iovec *fields, int n, void *userdata) {

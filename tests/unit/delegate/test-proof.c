@@ -19,6 +19,9 @@ static State machine;
 static const char *listing = "";
 
 static unsigned off_sec, n_off_failures; /* how long each "off" action takes, and how many fail first */
+static unsigned status_sec;
+static uint64_t off_allowed_usec; /* of the last "off" action */
+static char last_input[256];
 static time_t clock_sec = 1000;
 
 int test_clock(clockid_t clock, struct timespec *ret) __asm__("__wrap_clock_gettime");
@@ -38,6 +41,9 @@ static int answer(Subprocess *r, const char *output, int status) {
 }
 
 int subprocess_run(Subprocess *r) {
+        COPY_STRING(last_input, r->input);
+        if (strstr(r->input, "action=status\n"))
+                clock_sec += status_sec;
         if (strstr(r->input, NONEXISTENT_PLUG))
                 return answer(r, "", 1);
         if (strstr(r->input, "action=status\n"))
@@ -50,6 +56,7 @@ int subprocess_run(Subprocess *r) {
         }
         if (!strstr(r->input, "action=off\n"))
                 return answer(r, listing, 0);
+        off_allowed_usec = r->deadline_usec - now_monotonic();
         clock_sec += off_sec;
         if (n_off_failures > 0) {
                 n_off_failures--;
@@ -213,18 +220,51 @@ Test(proof, fence_virsh_proves_nothing_once_libvirt_may_have_given_up) {
         }
 }
 
-Test(proof, an_earlier_power_off_gives_a_status_but_no_proof) {
+Test(proof, an_earlier_power_off_gives_a_status_but_proof_only_for_two_minutes) {
         Delegate *d = configure("fence_virsh");
 
         machine = RUNNING;
         cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_OFF_PROVEN);
         cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_OFF);
+        clock_sec += 110;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_ALREADY_OFF);
+        clock_sec += 11;
         machine = SUSPENDED;
         cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_FAILED);
         machine = RUNNING;
         cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_ON);
         machine = SUSPENDED;
         cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_UNKNOWN);
+        backend_delegate.close(d);
+}
+
+Test(proof, a_machine_that_was_seen_running_is_no_longer_left_off) {
+        Delegate *d = configure("fence_pve");
+
+        machine = RUNNING;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_OFF_PROVEN);
+        machine = DOZING;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_FAILED);
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_FAILED);
+        backend_delegate.close(d);
+}
+
+Test(proof, an_action_may_outlast_the_deadline_by_a_minute) {
+        Delegate *d = configure("fence_pve");
+
+        machine = RUNNING;
+        status_sec = 59;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_OFF_PROVEN);
+        cr_expect_eq((off_allowed_usec + USEC_PER_SEC / 2) / USEC_PER_SEC, 60);
+        backend_delegate.close(d);
+}
+
+Test(proof, fence_ibm_vpc_gets_a_token_file_that_it_can_write) {
+        Delegate *d = configure("fence_ibm_vpc\nOption=token_file=/mine");
+
+        cr_expect_eq(run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result.power, POWER_ON);
+        cr_expect(starts_with(last_input, "token_file=/dev/shm/[hash].token\ntoken_file=/mine\n"), "%s",
+                last_input);
         backend_delegate.close(d);
 }
 

@@ -197,6 +197,36 @@ Test(reply, detects_a_start_after_the_request) {
         }
 }
 
+Test(reply, a_recent_down_is_believed_only_after_our_own_stop) {
+        static const int64_t stop = 1516527539;
+        static const struct {
+                const char *xml;
+                int64_t date;
+                uint64_t left_off_sec; /* the call began at 1000 */
+                bool is_unsettled;
+        } rows[] = {
+#define STOPPED(status) VM("<status>" status "</status><stop_time>2018-01-21T11:38:59.513+02:00</stop_time>")
+                { STOPPED("down"), stop, 0, true },
+                { STOPPED("down"), stop + 19, 0, true },
+                { STOPPED("down"), stop + 20, 0, false },
+                { STOPPED("down"), stop + 10, 990, false },
+                { STOPPED("down"), stop - 1, 1000, false }, /* the Date header may be a second old */
+                { STOPPED("down"), stop + 10, 980, true }, /* it has run since our stop */
+                { STOPPED("down"), stop - 3600, 990, true }, /* the clock was set back */
+                { STOPPED("down"), -1, 0, true },
+                { STOPPED("up"), stop, 0, false },
+                { VM("<status>down</status>"), stop, 0, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Vm vm = read_one(rows[i].xml);
+
+                cr_expect_eq(vm_is_unsettled(&vm, rows[i].date, 1000 * USEC_PER_SEC,
+                                     rows[i].left_off_sec * USEC_PER_SEC),
+                        rows[i].is_unsettled, "row %zu", i);
+        }
+}
+
 #define FAULT "<fault><reason>Operation Failed</reason><detail>[VM is not running.]</detail></fault>"
 
 Test(reply, detects_whether_an_action_was_accepted) {

@@ -48,13 +48,13 @@ static void act(void *state, Job *j, RemoteOperation *op) {
         job_succeed(j, on ? WORKER_ON : WORKER_OFF_PROVEN, "test");
 }
 
-static bool start(void *state, Job *j) {
+static RemoteStart start(void *state, Job *j) {
         Platform *p = state;
 
         die_at(p, BEFORE_START);
         p->running = true;
         die_at(p, AFTER_START);
-        return true;
+        return REMOTE_START_DONE;
 }
 
 static int on_record(const struct iovec *fields, int n, void *userdata) {
