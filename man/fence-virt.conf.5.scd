@@ -176,11 +176,12 @@ continues the list. Ambiguous text loads with a warning:
 
 *OperationTimeoutSec=*
 	Timeout for one operation, including the wait for a lost host; 1 s to 10 min. Keep it below the agent's timeout (30 s),
-	so that the guest receives the result. Default: _28_.
+	so that the guest receives the result. Default: _28_, or _148_ with _Backend=delegate_. With an engine or fence agents, the
+	fence device that *fence-virtctl add* prints has timeouts that match this setting.
 
 *ConnectTimeoutSec=*
 	Time after which other requests stop waiting for an unresponsive libvirtd or engine; 100 ms to 1 min. A request for a
-	domain that may be there waits another 5 seconds, in case libvirtd is restarting. Does not apply to fence agents.
+	domain that may be there waits another 5 seconds, in case libvirtd is restarting, or up to a minute for an engine. Does not apply to fence agents.
 	_qemu:///system_ gets two seconds more, since its workers can answer without libvirt (see *fenced-change*(8)).
 	Default: _900ms_.
 

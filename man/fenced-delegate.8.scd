@@ -78,9 +78,9 @@ fence_zvmip        not defined
 ```
 
 Such a machine could resume work that has failed over. *Fencing a machine that they already report as off therefore fails*,
-and so does _status_, unless fence-virt has powered it off itself. Start the machine, or check its state and run
-*stonith_admin --confirm* in the guests' cluster, or set _TrustOff=yes_. If the platform takes longer to stop a machine
-than the agent waits, raise _Option=power_timeout=_.
+unless this host has powered it off in the last two minutes, or is still trying to restart it. _status_ fails too, unless this host has
+powered it off at any time. Start the machine, or check its state and run *stonith_admin --confirm* in the guests' cluster, or set
+_TrustOff=yes_.
 
 _fence_virsh_ also reports success when libvirt fails to kill QEMU, which it gives up after 40 seconds. A power-off that
 takes that long therefore fails, unless _TrustOff=yes_ accepts this risk too.
@@ -102,23 +102,48 @@ fence_raritan_px3  does not read the state again after switching
 fence_wti          a plug group with no plug that is on
 ```
 
-An agent can keep temporary files in _$TMPDIR_. _/tmp_ is read-only, so that a fence works while the storage of that directory hangs. For
+An agent can keep temporary files in _$TMPDIR_, where _fence\_ibm\_vpc_ is told to keep its token. _/tmp_ is read-only, so that a fence works while the storage of that directory hangs. For
 an agent that needs _/tmp_, set _PrivateTmp=yes_ in a drop-in of _fence-virt-delegate@.service_, or of _fence-virt-power@.service_ for a power device.
 
 # CONFIRMING POWER-OFF
 
-The agent's success is not taken as proof: afterwards, its _status_ must say "off". If the machine was already off, the
+The agent must have read the state "off" from the platform after its action. The agents that need no _TrustOff=yes_ to fence a running
+machine do that before they print "Success: Powered OFF". In any other case, a further _status_ must say "off". If the machine was already off, the
 agent must also fail for a nonexistent machine, since some report whatever they cannot find as off. _list_ shows the
 agent's _list-status_, which is no proof. _monitor_ fails if the status of no machine is known.
 
 If the platform reports a machine as off merely because its host is unreachable, fence-virt cannot detect this. Check with
 the vendor before relying on it.
 
-An agent that times out is killed with its child processes, and the request fails. If fenced-delegate itself is killed
-before an agent of the first table has confirmed the power-off, the operation fails, and the machine is not restarted.
+An agent of the first table may fail, or be killed with fenced-delegate, before it has confirmed the power-off. If the machine is off
+then, the request fails. For a _reboot_, the machine is started again, so that the next attempt can fence it.
 
 Agents do not report start times, so a machine that was started after the request may be fenced, unless fence-virt itself
 rebooted it.
+
+# TIMEOUTS
+
+A fence runs the agent twice, and each run logs in: _status_, and then _off_. The default of _OperationTimeoutSec=_ is therefore 148
+seconds with this backend. The fence device that *fence-virtctl add* prints has timeouts to match:
+
+```
+timeout=150 pcmk_reboot_timeout=180 pcmk_off_timeout=180
+pcmk_monitor_timeout=180
+```
+
+As under Pacemaker, agents ignore their own _login\_timeout_, _shell\_timeout_ and _power\_timeout_, unless you set
+_Option=disable\_timeout=0_. A _status_ gets half of the request's time. An _off_ or _on_ gets the rest, but at least a minute, and
+runs on if the requester leaves; one that has failed is repeated only while the requester waits. An agent that times out is killed with
+its child processes.
+
+# RESTARTS
+
+A _reboot_ succeeds once the machine is off. A start that fails is repeated for an hour. Another _reboot_ succeeds meanwhile. An _off_
+or _on_ ends the repetition as soon as the running agent has exited, and so does a stop or upgrade of fence-virt after the first minute.
+Hosts do not know of each other's restarts, so send that _off_ to the host whose journal has "Failed to restart".
+
+If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
+without another stop.
 
 # SEE ALSO
 

@@ -24,7 +24,10 @@
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
 
-enum { PARAMETERS_MAX = 8 };
+enum { PARAMETERS_MAX = 12 };
+
+/* The agent's default timeout, its lead over the host's, and Pacemaker's over the agent's, which covers the isolation delay. */
+enum { AGENT_TIMEOUT_SEC = 30, AGENT_MARGIN_SEC = 2, PACEMAKER_MARGIN_SEC = 30 };
 
 /* The values have only the characters of addresses and host maps, which are safe within double quotes. */
 typedef struct Device {
@@ -231,6 +234,7 @@ static void device_done(Device *d) {
 }
 
 static void device_set(Device *d, const char *name, const char *value) {
+        assert(d->n < PARAMETERS_MAX);
         d->parameters[d->n].name = name;
         d->parameters[d->n++].value = must(strdup(value));
 }
@@ -387,6 +391,19 @@ static void put_device(json_object *next, const Device *d) {
         put_string(put_object(device, "meta"), META_NAME, META_VALUE);
 }
 
+/* On a platform, each of the three waits longer than the one that it calls. */
+static void set_timeouts(const Settings *settings, Device *d) {
+        static const char *const names[] = { "pcmk_reboot_timeout", "pcmk_off_timeout",
+                "pcmk_monitor_timeout" };
+        unsigned sec = (unsigned) (settings->operation_timeout_usec / USEC_PER_SEC) + AGENT_MARGIN_SEC;
+
+        if (!backend_kind_is_remote(settings->backend) || sec <= AGENT_TIMEOUT_SEC)
+                return;
+        device_set(d, "timeout", DECIMAL(sec));
+        for (size_t i = 0; i < ELEMENTSOF(names); i++)
+                device_set(d, names[i], DECIMAL(sec + PACEMAKER_MARGIN_SEC));
+}
+
 typedef enum Naming { NAMING_NODES, NAMING_MAP } Naming;
 
 /* Makes every device that is printed or returned. endpoint: NULL if the agent finds a channel or vsock by itself, and needs no key. */
@@ -411,6 +428,7 @@ static Device make_device(const Membership *m, const NetworkEndpoint *endpoint, 
         device_set(&d, "pcmk_action_limit", "-1");
         if (group_file_has_only_off(&m->group))
                 device_set(&d, "pcmk_reboot_action", "off");
+        set_timeouts(m->settings, &d);
         return d;
 }
 

@@ -13,6 +13,11 @@
 
 enum { WORKERS_MIN = 2, WORKERS_MAX = 64 };
 
+/* Just below the agent's default timeout. */
+#define OPERATION_TIMEOUT_USEC (28 * USEC_PER_SEC)
+/* A fence runs the platform's agent twice, and Pacemaker would give one run 60 seconds. */
+#define DELEGATE_OPERATION_TIMEOUT_USEC (148 * USEC_PER_SEC)
+
 static const char *const backend_names[_BACKEND_KIND_MAX] = {
         [BACKEND_AUTO] = "auto",
         [BACKEND_RHEVM] = "rhevm",
@@ -525,7 +530,6 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .minimum_hash = HASH_SHA256,
                 .multicast_challenge = HASH_SHA256,
                 .multicast_local_only = true,
-                .operation_timeout_usec = 28 * USEC_PER_SEC,
                 .connect_timeout_usec = 900 * USEC_PER_MSEC,
                 .turn_usec = 15 * USEC_PER_SEC,
                 .isolation_usec = 300 * USEC_PER_SEC,
@@ -545,6 +549,9 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 return conf_refuse(ret_error, conf_path, 0,
                         "OnlyHost=yes means that no other host runs these guests, so it conflicts with "
                         "Backend=cluster or amqp; remove one of the two");
+        s->has_operation_timeout = s->operation_timeout_usec > 0;
+        if (!s->has_operation_timeout)
+                s->operation_timeout_usec = OPERATION_TIMEOUT_USEC;
         if (!s->uris && parse_uri("qemu:///system", &s->uris, &reason) < 0)
                 return -ENOMEM;
         *ret = TAKE(s, NULL);
@@ -554,6 +561,8 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error) {
         if (s->backend == BACKEND_AUTO)
                 s->backend = backend_kind_detect(root, s->only_host, &s->backend_why);
+        if (s->backend == BACKEND_DELEGATE && !s->has_operation_timeout)
+                s->operation_timeout_usec = DELEGATE_OPERATION_TIMEOUT_USEC;
         return backend_kind_fits(s->backend, root)
                        ? 0
                        : conf_refuse(ret_error, conf_path, 0,

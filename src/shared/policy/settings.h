@@ -81,6 +81,7 @@ typedef struct Settings {
         bool status_unknown_is_off; /* [Compatibility] UnknownIsOff= */
 
         uint64_t operation_timeout_usec; /* [Executor] OperationTimeoutSec= */
+        bool has_operation_timeout; /* otherwise it depends on the backend */
         uint64_t connect_timeout_usec; /* [Executor] ConnectTimeoutSec= */
         unsigned workers_max; /* [Executor] WorkersMax= */
 

@@ -137,3 +137,22 @@ Test(backend_detect, a_file_that_cannot_be_checked_does_not_rule_out_peers) {
                         settings_may_have_peers(&s, scratch_path(root)), rows[i].may_have_peers, "%zu", i);
         }
 }
+
+Test(backend_detect, only_the_default_timeout_depends_on_the_backend) {
+        static const struct {
+                const char *text;
+                uint64_t sec;
+        } rows[] = {
+                { "[Executor]\nBackend=ovirt\n", 28 },
+                { "[Executor]\nBackend=delegate\n", 148 },
+                { "[Executor]\nBackend=delegate\nOperationTimeoutSec=28\n", 28 },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(settings_freep) Settings *s = NULL;
+
+                scratch_write_text("fence-virt.conf", rows[i].text);
+                cr_assert_eq(settings_load_directory(scratch, &s, &(ConfError){}), 0);
+                cr_expect_eq(s->operation_timeout_usec, rows[i].sec * USEC_PER_SEC, "row %zu", i);
+        }
+}
