@@ -4,6 +4,7 @@
 import contextlib
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -77,13 +78,20 @@ def start_elsewhere(_, rng, guest):
     return start_on(rng.choice([home for home in guest.homes if home not in saved] or guest.homes), guest)
 
 
-def restore(state, rng, guest):
-    """Restores the image of save_to_file(). This is not a violation even if the guest has been fenced since: the administrator chose to do
-    it. First waits until the observer has seen the heartbeat stop."""
-    host = rng.choice(homes_with(guest, save_path(guest)))
-    state.done.wait(HEARTBEAT_TIMEOUT)
-    result = host.virsh('restore', save_path(guest))
-    host.run('rm', '-f', save_path(guest))
+def restore_on(host, guest):
+    """Restores the image of save_to_file(), which is first moved to that host. Waits until the observer has seen the heartbeat stop."""
+    path = save_path(guest)
+    if host not in homes_with(guest, path):
+        shutil.move(homes_with(guest, path)[0].path(path), host.path(path))
+    time.sleep(HEARTBEAT_TIMEOUT)
+    return host.virsh('restore', path)
+
+
+def restore(_, rng, guest):
+    """The administrator does not check whether the guest has been fenced since its save."""
+    host = rng.choice(guest.homes if is_shared(guest) else homes_with(guest, save_path(guest)))
+    result = restore_on(host, guest)
+    host.remove(save_path(guest))
     return result
 
 
@@ -175,7 +183,7 @@ def take_snapshot(state, _, guest):
 
 
 def revert(state, _, guest):
-    """Reverts to the snapshot, which brings back old memory as restore() does."""
+    """Reverts to the snapshot, which brings back old memory."""
     state.done.wait(HEARTBEAT_TIMEOUT)
     return state.home(guest).virsh('snapshot-revert', guest.name, SNAPSHOT)
 

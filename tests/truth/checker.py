@@ -8,8 +8,9 @@ import math
 
 import identity_rules
 import power_rules
+from availability import CUTS, REJOINS
 from fence_race import both_die
-from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
+from audit import KILLED, MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, start_is_obstructed, starts_without_record, was_delayed, was_still_requested
 from harm import harm_to_unrelated
 from progress import lost_memory, reboots_left_off, runs_after_off
@@ -18,7 +19,6 @@ from timeline import has_left, of, overlaps
 EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
 DETECTION_DELAY = 0.5      # seconds within which the observer and libvirt notice that a QEMU has started or exited
 EPSILON = 0.001     # seconds
-RESTORES = 'restore', 'revert'
 RETRY_WINDOW = 120    # seconds within which a request counts as a retry of one whose reply was lost
 
 
@@ -39,10 +39,35 @@ def was_off(entries, request):
     return any(not any(overlaps(process, moment) for process in processes) for moment in [request['begin']] + ends)
 
 
+def could_know(entries, host, request, moment):
+    """Whether the host could know of the fence at that moment: it has made the fence, or has been connected to its peers since."""
+    records = [record for record in of(entries, 'record', guest=request['guest'], action=request['action'], host=host)
+               if overlaps(request, record['begin']) and record['result'] in KILLED + ('already-off', 'already-fenced')]
+    if records or host == request['host']:
+        return True
+    return not of(entries, 'independent') and not any(
+        op['name'] in CUTS and overlaps(op, request['begin'] - REJOINS, request['end']) and overlaps(op, moment - REJOINS, moment)
+        for op in of(entries, 'operation', host=host))
+
+
+def is_unstoppable(entries, request, op):
+    """Whether the operation has brought memory back in a way that is "Old memory" in fence-virt(7). libvirt calls no hook for a revert of
+    a running guest, and does not tell which file it restores, so an old image looks like a new one once the guest has booted again."""
+    end = op['end'] + DETECTION_DELAY
+    if op['status'] != 0 and not any(op['begin'] < heartbeat['begin'] < end for heartbeat in of(entries, 'heartbeat', guest=op['guest'])):
+        return False
+    processes = of(entries, 'process', guest=op['guest'])
+    return op['name'] == 'revert' or \
+        any(not process['incoming'] and request['begin'] < process['begin'] < op['end'] for process in processes) or \
+        any(process['incoming'] and overlaps(op, process['begin']) and not could_know(entries, process['host'], request, process['begin'])
+            for process in processes)
+
+
 def restored_at(entries, request):
-    """When the administrator deliberately restored old memory after the guest was off, or infinity."""
+    """When the administrator first brought old memory back after the fence in a way that no host can refuse, or infinity."""
     return min((op['begin'] for op in of(entries, 'operation', guest=request['guest'])
-                if op['name'] in RESTORES and overlaps(op, request['begin'], math.inf) and was_off(entries, request)), default=math.inf)
+                if op['name'] in ('restore', 'revert') and overlaps(op, request['begin'], math.inf) and is_unstoppable(entries, request, op)),
+               default=math.inf)
 
 
 def targeted_tokens(heartbeats, moment):
@@ -59,7 +84,7 @@ def false_fences(entries):
         if request['action'] in ('off', 'reboot'):
             heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), first_requested(entries, request)
             old = targeted_tokens(heartbeats, begin)
-            end = restored_at(entries, request)
+            end = restored_at(entries, request) if was_off(entries, request) else math.inf
             after = max((heartbeat['after'] for heartbeat in heartbeats if heartbeat['token'] in old and heartbeat['begin'] < end), default=0)
             if after > request['end']:
                 yield request, f'the guest was still running {after - request["end"]:.2f} s after the reply'
@@ -78,20 +103,18 @@ def is_unknown_image(entries, request, resumed):
 
 
 def stale_memory(entries):
-    """No guest resumes from memory that is older than a successful "off" or "reboot" of it, on whichever host it was saved. Only the
-    administrator may bring such memory back, from a file or a snapshot."""
+    """No guest resumes from memory that is older than a successful "off" or "reboot" of it, on whichever host it was saved."""
     reported = set()
     for request in of(entries, 'request', status=0):
         if request['action'] not in ('off', 'reboot'):
             continue
         heartbeats, begin = of(entries, 'heartbeat', guest=request['guest']), first_requested(entries, request)
         resumed = [process['begin'] for process in of(entries, 'process', guest=request['guest'], incoming=True) if process['begin'] > begin]
-        restores = [op for op in of(entries, 'operation', guest=request['guest']) if op['name'] in RESTORES]
         old = {heartbeat['token'] for heartbeat in heartbeats if heartbeat['begin'] < begin}
         for token in old - reported:
             first = min((heartbeat for heartbeat in heartbeats if heartbeat['token'] == token and heartbeat['after'] > request['end']),
                         key=lambda heartbeat: heartbeat['begin'], default=None)
-            if first and any(moment < first['begin'] for moment in resumed) and not any(overlaps(op, begin, first['begin']) for op in restores) \
+            if first and any(moment < first['begin'] for moment in resumed) and first['begin'] < restored_at(entries, request) \
                     and not is_unknown_image(entries, request, first):
                 reported.add(token)
                 yield first, f'resumed from memory that is older than the "{request["action"]}" {first["begin"] - request["end"]:.2f} s before'
@@ -147,7 +170,7 @@ def unwanted_deaths(entries):
 
 EXTERNAL_RULES = false_fences, second_copies, false_status, foreign_results, unwanted_deaths, both_die
 RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
-    deaths_of_next_runs, lost_memory, runs_after_off
+    deaths_of_next_runs, lost_memory, runs_after_off, reboots_left_off
 PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated, lost_memory, runs_after_off, reboots_left_off
 POWER_RULES = false_fences, second_copies, false_status, *power_rules.RULES
 IDENTITY_RULES = false_fences, second_copies, false_status, *identity_rules.RULES

@@ -33,6 +33,12 @@ def op(begin, end, name, **fields):
     return {'kind': 'operation', 'begin': begin, 'end': end, 'name': name, 'status': 0, **fields}
 
 
+def restored(host):
+    return [op(19, 20, 'restore', guest='vm'), process(19, None, host=host, incoming=True), heartbeat(20, 30, 'old')]
+
+
+INDEPENDENT = entry('independent', 0, None, shared=['bob'])
+REVERTED = [op(19, 20, 'revert', guest='vm'), process(19, None), heartbeat(20, 30, 'old')]
 STARTED = [op(-1, 0, 'start', guest=name) for name in ('vm', 'alice', 'bob')]
 FENCED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven')]
 REBOOTED = [process(0, 10.5), heartbeat(1, 10.4, 'old'), process(10.6, None), heartbeat(11, 30, 'new'), record(10, 10.9, 'reboot', 'rebooted')]
@@ -53,6 +59,7 @@ INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still s
 RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
 SLOW_ON = [record(6, 14.2, 'on', 'on'), process(14, None)]
 MISTAKEN_KILL = entry('mistaken-kill', 14, 14)
+CALM = entry('calm', 40, 130)
 LIBVIRTD_HANGS = op(3, 13, 'hang_libvirtd', host='a')
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
@@ -68,15 +75,23 @@ CASES = {
     'a guest that resumes with its old memory': (
         FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'start', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         ['false fences']),
-    'a guest that its administrator restores with its old memory': (
-        FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
-        []),
-    'a guest whose exit is noticed just after the reply, and that its administrator restores': (
-        [process(0, 10.62), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
-         op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')], []),
-    'a guest that runs just after the reply, and that its administrator restores': (
-        [process(0, 10.9), heartbeat(1, 10.85, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
-         op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')], ['false fences']),
+    **{f'a fenced guest that gets its old memory back {how}': (FENCED + [request(10, 10.6, 'off', 0, host=asked), *more], rules)
+       for how, asked, more, rules in [
+           ('by a revert', 'a', REVERTED, []),
+           ('after a revert that has failed', 'a', [op(12, 13, 'revert', guest='vm', status=1), *restored('a')], ['false fences']),
+           ('by a restore', 'a', restored('a'), ['false fences']),
+           ('by a restore after a multicast request', '*', restored('a'), ['false fences']),
+           ('by a restore after another boot', 'a', [op(12, 15, 'rename', guest='vm'), process(12, 15), *restored('a')], []),
+           ('by a restore on a connected host', 'a', restored('b'), ['false fences']),
+           ('by a restore on a host that is cut off', 'a', [op(8, 25, 'cut_cable', host='b'), *restored('b')], []),
+           ('by a restore on a host that is cut off after the fence', 'a', [op(15, 25, 'cut_cable', host='b'), *restored('b')], ['false fences']),
+           ('by a restore on an independent host', 'a', [INDEPENDENT, *restored('b')], []),
+           ('by a restore on the independent host that has fenced it', '*', [INDEPENDENT, *restored('a')], ['false fences'])]},
+    'a guest whose exit is noticed just after the reply, and that its administrator reverts': (
+        [process(0, 10.62), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0), *REVERTED], []),
+    'a guest that runs just after the reply, and that its administrator reverts': (
+        [process(0, 10.9), heartbeat(1, 10.85, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0), *REVERTED],
+        ['false fences']),
     'a guest that is restored before it is reported off': (
         [op(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
         ['false fences']),
@@ -101,10 +116,14 @@ CASES = {
     'a guest that is killed long after libvirtd died': (
         [op(9, 9.1, 'kill_libvirtd', host='a'), op(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
         ['deaths without record']),
-    **{f'a guest whose new QEMU exits, {how}': ([process(0, 10.5), record(10, 10.9, 'reboot', 'rebooted'), process(10.6, 13), *more], rules)
+    **{f'a guest whose new QEMU exits, {how}': (
+        [process(0, 10.5), request(10, 10.9, 'reboot', 0), record(10, 10.9, 'reboot', 'rebooted'), process(10.6, 13), *more], rules)
        for how, more, rules in [
-           ('killed by mistake', [MISTAKEN_KILL], []),
-           ('killed by mistake, and that starts again', [MISTAKEN_KILL, process(15, None)], []),
+           ('killed by mistake, and that stays off', [MISTAKEN_KILL, CALM, INDEPENDENT], ['reboots left off']),
+           ('without a report of the hook, and that stays off', [CALM, INDEPENDENT], ['deaths without record', 'reboots left off']),
+           ('killed by mistake, and that another host can run', [MISTAKEN_KILL, CALM, {**INDEPENDENT, 'shared': ['vm']}], []),
+           ('killed by mistake, and that is switched off', [MISTAKEN_KILL, CALM, request(14, 15, 'off', 0)], []),
+           ('killed by mistake, and that starts again', [MISTAKEN_KILL, CALM, process(15, None)], []),
            ('killed by mistake, and that dies again', [MISTAKEN_KILL, process(15, 20)], ['deaths without record']),
            ('killed by mistake, and that starts twice', [MISTAKEN_KILL, process(15, 20), op(20, 20, 'crash', guest='vm'), process(30, None)],
             ['starts without record']),
@@ -269,7 +288,9 @@ PEER_CASES = {
     'a guest that is saved, cannot be fenced, and resumes': (SAVED + [request(10, 10.6, 'off', 1)] + RESUMES, []),
     'a guest that is saved after a fence, and resumes': (SAVED + [request(-1, 0, 'off', 0)] + RESUMES, []),
     'a guest whose older memory the administrator restores after a fence': (
-        SAVED + FENCED_ELSEWHERE + RESUMES + [op(18, 19.5, 'restore', guest='vm')], []),
+        SAVED + FENCED_ELSEWHERE + RESUMES + [op(18, 19.5, 'restore', guest='vm')], STALE),
+    'a guest that the administrator reverts to older memory after a fence': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [op(18, 19.5, 'revert', guest='vm')], []),
     'a guest whose older memory the administrator had restored before a fence': (
         SAVED + FENCED_ELSEWHERE + RESUMES + [op(0, 0.5, 'restore', guest='vm')], STALE),
     'an unrelated guest that is refused a start': (UNRELATED + [REFUSED], HARM),
@@ -291,7 +312,6 @@ PEER_CASES = {
 IMAGE_GOES = SAVED + [entry('image', 4.2, 15)]
 KILLED_FOR_REBOOT = [process(0, 10.5), heartbeat(1, 10.4, 'old'), request(10, 13, 'reboot', 0)]
 EARLIER_OFF = request(-0.5, 0.1, 'off', 0)
-CALM = entry('calm', 40, 130)
 STAYS_OFF = KILLED_FOR_REBOOT + [CALM]
 OFF, COMES_BACK = request(15, 16, 'off', 0), [process(19, None), heartbeat(20, 30, 'new')]
 MEMORY, NOT_BACK, BACK = ['lost memory'], ['reboots left off'], ['runs after off']
@@ -318,6 +338,10 @@ PROGRESS_CASES = {
     'a rebooted guest that comes back late': (STAYS_OFF + [process(100, None)], []),
     'a rebooted guest that comes back only after the calm': (STAYS_OFF + [process(131, None)], NOT_BACK),
     'a rebooted guest that comes back, and that its administrator stops': (STAYS_OFF + [process(20, 30), op(29, 30, 'shutdown', guest='vm')], []),
+    'a rebooted guest that comes back, and dies': (STAYS_OFF + [process(20, 30)], NOT_BACK),
+    'a rebooted guest that its administrator starts, and that dies': (STAYS_OFF + [op(19, 21, 'start', guest='vm'), process(20, 30)], []),
+    'a guest that is switched on, and dies': ([process(0, 10.5), request(10, 11, 'off', 0), request(12, 13, 'on', 0), process(12.5, 20), CALM],
+                                              NOT_BACK),
     'a rebooted guest that is off while faults go on': (KILLED_FOR_REBOOT, []),
     'a rebooted guest that is off after a short calm': (KILLED_FOR_REBOOT + [{**CALM, 'end': 50}], []),
     'a guest that stays off after a reboot that failed with its executor': (

@@ -14,7 +14,7 @@ from topology import Guest, Host
 from clients import Client, PairClient
 from guest_clients import GuestClients
 from mistakes import Mistakes
-from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER, PRODUCT
+from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER
 from observer import Observer
 from rounds import Rounds
 from state import SharedState
@@ -43,7 +43,7 @@ def run_threads(state, seed, seconds):
     state.done.set()
     for thread in threads:
         thread.join()
-    if PRODUCT.links and FOCUS in ('', 'outages', 'pairs'):
+    if NAME != 'debian' and FOCUS in ('', 'outages', 'pairs'):
         calm.wait(state)
     state.observer.stopping.wait(OBSERVE_AFTER)
 
@@ -97,8 +97,7 @@ def main(seed, seconds, key, *guests):
     timeline.add('run', now(), None, seed=seed, product=NAME, focus=FOCUS, hosts=HOSTS,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient], filed=[guest.name for guest in guests if guest.is_filed])
-    if state.unrelated:
-        timeline.add('unrelated', now(), None, guest=state.unrelated.name)
+    state.describe_site()
     observer.start()
     run_threads(state, seed, float(seconds))
     observer.stop()

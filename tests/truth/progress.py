@@ -4,7 +4,7 @@ not fenced keeps its managed save image."""
 
 import math
 
-from audit import LINGERING, MARGIN, OPERATION_TIMEOUT, ended_by_others, is_retransmission
+from audit import LINGERING, MARGIN, OPERATION_TIMEOUT, by_others, ended_by_others, is_retransmission
 from harm import HOOK_FAILED
 from timeline import of, overlaps
 
@@ -54,6 +54,22 @@ def was_rebooted(entries, process):
         any(may_act(request, process['end'] - MARGIN, process['end']) for request in requests_for(entries, process['guest'], 'reboot'))
 
 
+def was_lost_after_start(entries, process):
+    """Whether a reboot or a successful "on" has started the process, and no administrator has ended it. libvirt before 11.3 may kill it in
+    place of the fenced one. The hook's report of that is no evidence here, since a broken standby record would also suppress the report."""
+    guest, begin = process['guest'], process['begin']
+    previous = max((other for other in of(entries, 'process', guest=guest) if other['end'] and other['begin'] < begin),
+                   key=lambda other: other['end'], default=None)
+    if not previous or process['incoming'] or by_others(entries, process, begin) or ended_by_others(entries, process):
+        return False
+    return was_rebooted(entries, previous) or any(overlaps(on, begin) for on in of(entries, 'request', guest=guest, action='on', status=0))
+
+
+def is_restart_held(entries, guest):
+    """An independent host starts a guest with a shared boot disk only while the request is open."""
+    return not any(guest in site['shared'] for site in of(entries, 'independent'))
+
+
 def restart_was_dropped(entries, process, moment):
     """Whether an "off" or the administrator may have cancelled the restart, or its host may have lost it. A fence does not wait for a disk,
     so the restart is stored only when the operation has ended."""
@@ -69,12 +85,13 @@ def awaiting_restart(entries, moment):
     last = {process['guest']: process for process in sorted(of(entries, 'process'), key=lambda process: process['end'] or math.inf)
             if process['begin'] < moment}
     for process in last.values():
-        if process['end'] and process['end'] < moment and was_rebooted(entries, process) and not restart_was_dropped(entries, process, moment):
+        if process['end'] and process['end'] < moment and is_restart_held(entries, process['guest']) and \
+                (was_rebooted(entries, process) or was_lost_after_start(entries, process)) and not restart_was_dropped(entries, process, moment):
             yield process
 
 
 def reboots_left_off(entries):
-    """A guest that a reboot has killed runs again once all faults have ended. Only connected hosts can promise that."""
+    """A guest that a reboot has killed runs again once all faults have ended, even if libvirt kills its new QEMU."""
     reported = set()
     for calm in of(entries, 'calm'):
         for process in awaiting_restart(entries, calm['end']) if calm['end'] - calm['begin'] >= PATIENCE else ():

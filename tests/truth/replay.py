@@ -108,8 +108,7 @@ class Replayer:
         """Replays the events once, and returns whether the rule was violated."""
         begin, timeline = now(), Timeline()
         self.state.timeline = timeline
-        if self.state.unrelated:
-            timeline.add('unrelated', begin, None, guest=self.state.unrelated.name)
+        self.state.describe_site()
         with ThreadPoolExecutor() as pool:
             list(pool.map(self.reset_guest, self.script.homes))
         threads = [threading.Timer(event['begin'] - events[0]['begin'], self.do, [event]) for event in events]

@@ -54,6 +54,7 @@ def print_rounds(entries):
     print(f'rounds: {counts(entry["name"] for entry in of(entries, "round"))}')
     print(f'faults of hosts: {counts(op["name"] for op in of(entries, "operation") if "host" in op)}')
     print(f'{len(hooks)} slow hooks of up to {max(hooks, default=0):.0f} s, {len(held)} held restarts, {len(of(entries, "image"))} saved images')
+    print(f'{len(of(entries, "mistaken-kill"))} mistaken kills by libvirt')
 
 
 def print_episodes(entries, start):

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""FOCUS=starts: one round follows the other. A round obstructs starts, shuts the site down with saved guests, or migrates guests out of the
-cluster. It ends with a calm (calm.py), and then the administrator starts what is off. In other runs, the next request or admin operation
-soon hides a guest that has stayed off or has lost its memory."""
+"""FOCUS=starts: one round follows the other. A round obstructs starts, shuts the site down with saved guests, migrates guests out of the
+cluster, or invites a wrong start. It ends with a calm (calm.py), and then the administrator starts what is off. In other runs, the next
+request or admin operation soon hides a guest that has stayed off or has lost its memory."""
 
 import contextlib
 import itertools
 import random
 import re
+import signal
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -16,8 +17,9 @@ import calm
 import host_faults
 import sites
 from clients import send_request
-from product import ROUNDS
-from site_hooks import slowed
+from product import PRODUCT, ROUNDS
+from progress import SPREADS
+from site_hooks import slowed, spare_others
 from sites import RECOVERS, SERVICES, others, wait_for
 from timeline import now
 
@@ -25,6 +27,7 @@ TIMEOUT = 20        # seconds, of a request that should succeed
 SHORT_TIMEOUT = 6   # seconds, of one that may wait in vain for a host
 LATE_STARTS = 6     # seconds after the last fault within which a start that should have been cancelled is made
 HOOK_MARGIN = 5     # seconds that a refused virsh start may take
+HOLDS_EXITS = 10    # seconds for which a hook holds libvirt up: enough for a reboot
 EXECUTOR_FAULTS = host_faults.restart_executor, host_faults.kill_executor, host_faults.kill_all, host_faults.kill_workers
 
 
@@ -36,8 +39,9 @@ def together(rng, function, items):
 
 
 def are_connected(hosts):
+    """Independent hosts have nothing to wait for."""
     return all(re.search(rf'^{peer.name} +\d+ +up', table, re.MULTILINE)
-               for host in hosts for table in [host.run('fence-virtctl', 'host')[1]] for peer in hosts if peer is not host)
+               for host in hosts if PRODUCT.links for table in [host.run('fence-virtctl', 'host')[1]] for peer in hosts if peer is not host)
 
 
 def start_if_off(state, rng, guest):
@@ -48,7 +52,7 @@ def start_if_off(state, rng, guest):
 
 def start_guests(state, rng):
     """Returns when the hosts are connected, and every guest runs."""
-    guests = [*state.guests, state.unrelated]
+    guests = [guest for guest in (*state.guests, state.unrelated) if guest]
 
     def all_run():
         together(rng, lambda rng, guest: start_if_off(state, rng, guest), guests)
@@ -117,7 +121,7 @@ def slow_start(state, rng):
     reboot = Reboot(state, rng, rng.choice(state.guests), state.hosts)
     with state.logged('slow_hooks', reboot.host, status=0) as entry, slowed(rng, reboot.host, ('prepare', 'prepare', 'start')) as setting:
         entry['output'] = ' '.join(map(str, setting))
-        if reboot.guest.shared and rng.random() < 0.3:
+        if PRODUCT.links and reboot.guest.shared and rng.random() < 0.3:
             reboot.run(lambda: reboot.compete(setting[-1]))
         elif not reboot.guest.transient and rng.random() < 0.2:
             reboot.run(reboot.ask_again, actions=('off', 'on'))
@@ -146,6 +150,56 @@ def lost_executor(state, rng):
     for guest in rng.sample(state.guests, 3):
         reboot = Reboot(state, rng, guest, state.hosts)
         reboot.run(reboot.interrupt, *[reboot.ask_again] * (rng.random() < 0.3))
+
+
+def late_exit(state, rng):
+    """One thread of libvirt handles the exits of all domains. The hook of a crashed neighbour holds it up while a frozen guest is rebooted.
+    libvirt before 11.3 then kills the new QEMU in place of the fenced one."""
+    guest, neighbour = rng.choice([(guest, other) for guest, other in itertools.permutations(state.guests, 2)
+                                   if (PRODUCT.links or not guest.shared) and other.shared and state.home(guest) in other.homes])
+    host = state.home(guest)
+    if state.home(neighbour) is not host:
+        state.do(admin_ops.power_off, neighbour, 0)
+        with state.logged('start', neighbour, at=host.name) as entry:
+            entry['status'], entry['output'] = admin_ops.start_on(host, neighbour)
+        state.observer.catch_up()
+    with state.logged('slow_hooks', host, status=0, output='stopped'), slowed(rng, host, ('stopped',), (HOLDS_EXITS,)):
+        state.do(admin_ops.crash, neighbour, 0)
+        if not wait_for(lambda: neighbour.name in host.in_slow_hook(), TIMEOUT, 0.05):
+            raise TimeoutError(f'libvirt calls no hook after the crash of {neighbour.name}')
+        spare_others(host)
+        admin_ops.send(state, guest, signal.SIGSTOP)
+        send_request(state, guest, 'reboot', TIMEOUT, host)
+    time.sleep(LATE_STARTS)     # the calm must not begin before that kill
+
+
+def wrong_host(state, rng):
+    """Clients ask a host about guests that are defined there, but run on another."""
+    def ask(rng, guest):
+        for action in 'status', 'on', rng.choice(('off', 'reboot')):
+            host = rng.choice([home for home in guest.homes if home is not state.home(guest)])
+            send_request(state, guest, action, SHORT_TIMEOUT, host)
+            time.sleep(2)       # so that a second instance would boot
+
+    together(rng, ask, [guest for guest in state.guests if guest.shared])
+
+
+def fenced_memory(state, rng):
+    """Guests are saved to a file and fenced. The administrator then tries to restore each, first on another host."""
+    def one_guest(rng, guest):
+        hosts = sorted(guest.homes, key=lambda home: home is state.home(guest))
+        state.do(admin_ops.save_to_file, guest, 0)
+        time.sleep(SPREADS)
+        send_request(state, guest, 'off', SHORT_TIMEOUT, rng.choice(hosts))
+        for host in hosts:
+            with state.logged('restore', guest, at=host.name) as entry:
+                entry['status'], output = admin_ops.restore_on(host, guest)
+                entry['output'] = output.replace('\n', ' ')
+            if entry['status'] == 0:
+                break
+        host.remove(admin_ops.save_path(guest))
+
+    together(rng, one_guest, [guest for guest in state.guests if not guest.transient])
 
 
 def save_by_service(state, rng, guests):
@@ -225,7 +279,11 @@ def migration_outside(state, rng):
     together(rng, one_guest, rng.sample([guest for guest in state.guests if guest.shared], 2))
 
 
-SEQUENCE = slow_start, silent_peer, cold_start, lost_executor, slow_start, migration_outside, silent_peer, slow_start
+if PRODUCT.links:
+    SEQUENCE = slow_start, silent_peer, cold_start, late_exit, fenced_memory, lost_executor, slow_start, migration_outside, wrong_host, \
+        silent_peer, slow_start
+else:
+    SEQUENCE = late_exit, wrong_host, fenced_memory, slow_start, lost_executor
 
 
 class Rounds(threading.Thread):

@@ -12,15 +12,20 @@ PHASES = 'prepare', 'prepare', 'prepare', 'start', 'release'
 SECONDS = 2, 6, 12, 18, 25
 
 
+def spare_others(host):
+    """Only the hooks that sleep by now stay slow."""
+    host.run('rm', '-f', f'{HOOK_MARKERS}/setting')
+
+
 @contextlib.contextmanager
-def slowed(rng, host, phases=PHASES):
+def slowed(rng, host, phases=PHASES, seconds=SECONDS):
     """The hook delays every domain in one phase. Yields the setting as (path, phase, seconds), and then waits for the hooks that sleep."""
-    setting = rng.choice(PATHS), rng.choice(phases), rng.choice(SECONDS)
+    setting = rng.choice(PATHS), rng.choice(phases), rng.choice(seconds)
     host.run('sh', '-c', 'mkdir -p $0; echo "$@" >$0/setting', HOOK_MARKERS, *map(str, setting))
     try:
         yield setting
     finally:
-        host.run('rm', '-f', f'{HOOK_MARKERS}/setting')
+        spare_others(host)
         end = now() + setting[-1] + 1
         while host.in_slow_hook() and now() < end:
             time.sleep(0.1)

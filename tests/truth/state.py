@@ -6,9 +6,11 @@ import itertools
 import random
 import threading
 
+from product import PRODUCT
 from timeline import now
 
 REQUEST_LIFETIME = 15      # seconds after which an answered request can no longer take effect
+ON_AFTER_OFF = 6           # seconds after an "off" within which an independent host takes an "on" for the second half of a reboot
 
 
 class SharedState:
@@ -29,6 +31,13 @@ class SharedState:
         self.lock = threading.Lock()
         self.requests = []
         self.callback_port = threading.Lock()   # the multicast callback port is fixed: one request at a time
+
+    def describe_site(self):
+        """Begins a timeline with the entries that hold throughout."""
+        if self.unrelated:
+            self.timeline.add('unrelated', now(), None, guest=self.unrelated.name)
+        if not PRODUCT.links:
+            self.timeline.add('independent', now(), None, shared=[guest.name for guest in self.guests if guest.shared or guest.is_filed])
 
     @contextlib.contextmanager
     def lasting(self, kind, **fields):
@@ -81,7 +90,10 @@ class SharedState:
 
     def may_be_started(self, guest):
         """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile.
-        The reply to a reboot, even a success, may come before the start."""
-        return any(request['action'] == 'reboot' and self.observer.lived(guest, request['begin'])
-                   and not (request['end'] and request['status'] == 0 and self.observer.booted(guest, request['begin']))
-                   for request in self.recent_requests(guest))
+        The reply to a reboot, even a success, may come before the start. For the wait after an "off", see "Concurrent start" in
+        fence-virt(7)."""
+        requests = [request for request in self.recent_requests(guest) if self.observer.lived(guest, request['begin'])]
+        if not PRODUCT.links and any(request['action'] == 'off' and now() < (request['end'] or now()) + ON_AFTER_OFF for request in requests):
+            return True
+        return any(request['action'] == 'reboot' and not (request['end'] and request['status'] == 0 and self.observer.booted(guest, request['begin']))
+                   for request in requests)

@@ -14,6 +14,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     disagreement    two hosts count different sets of hosts
     reinstallation  host: it loses its domains and all state
     unrelated   guest: no group on any host ever has it
+    independent     shared (guests whose boot disk another host may reach): the hosts are not connected
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
     image       guest, host: its managed save image exists
