@@ -168,12 +168,12 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Old memory*
 	A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another
-	node. fence-virt therefore refuses to resume a managed save image from before the fence, and the image of the guest's last *virsh save*.
+	node. fence-virt therefore refuses to resume a managed save image from before the fence, and *virsh restore* until the guest has run again.
 	It does not refuse:
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
-	- an image of *virsh save*, if the guest has since been booted, shut down or migrated away. The restart after a fence counts as a boot;
-	- an image of *virsh save* that the guest's log on this host does not show, such as one from another host;
+	- an image of *virsh save*, if the guest has run since the fence. The restart of a _reboot_ counts;
+	- *virsh restore* on a host that is not connected;
 	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.

@@ -85,6 +85,14 @@ In these cases the records can no longer arrive, and the doubt lasts:
 
 To decide without the records, use *gate boot* or *gate resume* of *fence-virtctl*(8).
 
+# VIRSH RESTORE
+
+libvirt does not tell its hooks which file it restores. So the hook refuses *virsh restore* of a fenced domain until the domain has run again, on this host
+or on a connected one. A guest that was never fenced, or was saved after it had run again, can be restored on any host.
+
+A host that was away for all of that time has not seen the guest run, and refuses too. Restore the image on the host that has saved it, or type the
+command that the refusal prints.
+
 # STARTS
 
 _fence-virt-start.service_ makes every start of a local QEMU domain that fence-virt has accepted:
@@ -249,7 +257,8 @@ _/var/lib/fence-virt-hook/dropped/UUID_
 	A start that was given up.
 
 _/var/lib/fence-virt-hook/started/UUID_
-	Its modification time is that of the domain's last start on this host. _HASH.name_ is the same for its name.
+	Its modification time is that of the domain's last start on this host, which permits *virsh restore* after a fence.
+	_HASH.name_ is the same for its name.
 	_/run/fence-virt-hook/started_ has those of this boot, as _CLOCK_BOOTTIME_.
 
 _/var/lib/fence-virt-hook/fenced/HASH_

@@ -83,7 +83,7 @@ bool start_gate_admits(const char *name, const char *xml, size_t size, GateDomai
 
 /* The same for "start", the last operation that can refuse. The site's hooks may have taken long since "prepare". */
 bool start_gate_admits_launch(const char *name, const char *xml, size_t size);
-/* For "restore": false, with the reason on standard error, if the domain was fenced after "virsh save". */
+/* For "restore": false, with the reason on standard error, if the domain has not run since its last fence. */
 bool start_gate_admits_restore(const char *name, const char *xml, size_t size);
 
 /* For every later operation: the domain has a QEMU process now, or will get none. */

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
+#include "gate/saved-image.h"
 #include "gate/start-lock.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
@@ -141,7 +142,8 @@ int lifecycle_started(const char *name, const char *uuid) {
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(uuid, &status));
         job_instance_forget(uuid);
-        held_note_instance(uuid, name, may_be_our_instance(uuid));
+        const QemuDomain qemu = qemu_domain(name, uuid);
+        held_note_instance(uuid, name, may_be_our_instance(uuid), !qemu_pid_file_is_left_over(&qemu));
         if (start == START_BOOT)
                 return log_marker_error(
                         name, migration_marker_remove(
@@ -359,6 +361,15 @@ static int expire_markers(StateDir dir) {
         return 0;
 }
 
+/* The times of starts must stay as they are. That of a domain that was once fenced is the evidence for its restores. */
+static void expire_starts(void) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_STARTED);
+
+        for (const char *name; (name = state_next(&listing));)
+                if (is_expired(DIR_STARTED, name) && !(wire_is_uuid(name) && fence_time_read(name) != 0))
+                        (void) state_remove(DIR_STARTED, name);
+}
+
 int lifecycle_daemon_start(void) {
         StatusScan scan = {};
         int r, k;
@@ -369,8 +380,7 @@ int lifecycle_daemon_start(void) {
         scan.second_pass = true;
         if (scan.found)
                 r = domain_files_each(LIBVIRT_STATUS_DIR, mark_if_unsettled, &scan);
-        /* The times of starts must stay as they are. */
-        (void) find_expired(DIR_STARTED, true);
+        expire_starts();
         k = expire_markers(DIR_HOOK_STATE);
         if (k >= 0)
                 k = expire_markers(DIR_MIGRATED);

@@ -13,7 +13,6 @@
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
-#include "qemu/domain-log.h"
 #include "qemu/procfs.h"
 #include "state/files.h"
 
@@ -248,19 +247,22 @@ bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
         return !lease.exists || admits_attempt(name, domain.uuid, &lease);
 }
 
-/* libvirt does not tell its hooks which file it restores, but its log shows when the guest was last saved. "prepare" judges a managed image. */
+/* libvirt does not tell its hooks which file it restores. But only a guest that has run since its last fence can have been saved since.
+ * "prepare" judges a managed image. */
 bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
         const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
-        _cleanup_free_ char *tail = NULL;
-        ssize_t n = domain_log_read(name, &tail);
-        uint64_t saved_usec = n < 0 ? 0 : log_last_save(tail, (size_t) n, domain.uuid);
 
-        if (saved_usec == 0 || image_may_exist(name) ||
-                image_state_at(name, &domain, saved_usec) != IMAGE_OUTDATED)
+        if (!domain.uuid[0] || image_may_exist(name))
+                return true;
+        uint64_t here_usec = state_time(DIR_STARTED, domain.uuid),
+                 peers_usec = inventory_last_run(domain.uuid),
+                 ran_usec = here_usec > peers_usec ? here_usec : peers_usec;
+        if (image_state_at(name, &domain, ran_usec ?: 1) != IMAGE_OUTDATED)
                 return true;
         (void) fprintf(stderr,
-                "fence-virt: the domain was fenced after it was saved, so its memory must not be restored. To boot it, run \"virsh start %s\". An image that another host has saved since the fence can be restored on that host.\n",
-                domain_in_command(name));
+                "fence-virt: the domain was fenced, and is not known to have run since, so its memory must not be restored. To boot it, run \"virsh start %s\". "
+                "If it has run and was saved after its last fence, run \"touch %s/%s\", and restore it again.\n",
+                domain_in_command(name), state_dir_path(DIR_STARTED), domain.uuid);
         return false;
 }
 

@@ -18,8 +18,8 @@ int inventory_save(const Inventory *inventory, StateDir dir, const char *name) {
         for (size_t i = 0; i < inventory->n; i++) {
                 const KnownDomain *d = &inventory->list[i];
 
-                (void) fprintf(f, "%s %" PRIu64 " %u %u\t%s\t%s\n", d->uuid, d->seen_sec, d->flags, d->node,
-                        d->labels, d->name);
+                (void) fprintf(f, "%s %" PRIu64 " %u %u %" PRIu64 "\t%s\t%s\n", d->uuid, d->seen_sec,
+                        d->flags, d->node, d->ran_usec, d->labels, d->name);
         }
         (void) fputs(INVENTORY_TRAILER, f);
         for (size_t i = 0; i < inventory->n_complete; i++)
@@ -33,6 +33,7 @@ static int load_entry(const InventoryLine *line, void *userdata) {
         KnownDomain d = { .node = line->node,
                 .flags = line->flags,
                 .seen_sec = line->seen_sec,
+                .ran_usec = line->ran_usec,
                 .name = line->name,
                 .labels = line->labels };
 

@@ -122,6 +122,7 @@ int inventory_put(Inventory *inventory, const KnownDomain *entry) {
         }
         inventory_set_flags(inventory, known, entry->flags);
         known->serial = entry->serial;
+        known->ran_usec = entry->ran_usec ?: known->ran_usec;
         return 0;
 }
 
@@ -158,6 +159,8 @@ void inventory_replace(
                 entry.flags = flags_of(&records[i]);
                 if (known && known->serial > serial)
                         entry.flags = (entry.flags & ~INSTANCE_FLAGS) | (known->flags & INSTANCE_FLAGS);
+                else if (entry.flags & DOMAIN_RUNNING)
+                        entry.ran_usec = clock_usec(CLOCK_REALTIME);
                 (void) inventory_put(inventory, &entry);
         }
         for (size_t i = 0; i < inventory->n; i++) {
@@ -171,18 +174,18 @@ void inventory_replace(
 void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *record) {
         KnownDomain entry = entry_of(node, record->uuid, record->name, "", ++inventory->serial);
         const KnownDomain *known = find_entry(inventory, &entry);
-        bool present = known && known->flags & DOMAIN_PRESENT;
 
         entry.flags = flags_of(record);
         bool has_started = entry.flags & DOMAIN_RUNNING && !(known && known->flags & DOMAIN_RUNNING);
         if (known)
                 entry.labels = known->labels;
-        if (present)
+        if (known && known->flags & DOMAIN_PRESENT)
                 entry.flags |= known->flags & (DOMAIN_UNGATED | (record->state == WORKER_STATE_UNCHANGED
                                                                                 ? INSTANCE_FLAGS
                                                                                 : DOMAIN_TRANSIENT));
         else if (record->state != WORKER_STATE_UNCHANGED) /* it was started without being defined */
                 entry.flags |= DOMAIN_TRANSIENT;
+        entry.ran_usec = has_started ? clock_usec(CLOCK_REALTIME) : 0;
         if (inventory_put(inventory, &entry) >= 0 && has_started)
                 find_entry(inventory, &entry)->started_usec = now_boottime();
 }

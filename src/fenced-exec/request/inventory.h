@@ -18,6 +18,9 @@ typedef struct KnownDomain {
         char uuid[WORKER_UUID_SIZE];
         uint32_t node, flags;
         uint64_t seen_sec; /* when it appeared or disappeared (CLOCK_REALTIME) */
+        /* When an event has reported its start, or a list has shown it running (CLOCK_REALTIME). A restore needs that to be later than its last
+         * fence. It is stored with the next change, and so at the latest when the guest is saved. */
+        uint64_t ran_usec;
         uint64_t stopped_usec; /* when it lost DOMAIN_RUNNING (CLOCK_REALTIME); not stored */
         uint64_t started_usec; /* when an event reported its start (CLOCK_BOOTTIME); not stored */
         uint64_t serial; /* of the last update */

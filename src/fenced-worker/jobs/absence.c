@@ -89,8 +89,9 @@ static int check_once(Libvirt *libvirt, Job *job, bool is_final) {
                 observer_identify(&o);
         if (check.obstacle != CAUSE_NONE)
                 return observer_fail(&o, check.obstacle);
-        if (!is_final || !check.question.fences || o.site.method != PROOF_BY_PIDFD || !o.name[0] ||
-                libvirt_note_fence(o.uuid, o.name) >= 0)
+        /* Also for a domain that is not defined here, since "virsh restore" needs no definition. */
+        if (!is_final || !check.question.fences || o.site.method != PROOF_BY_PIDFD ||
+                libvirt_note_fence(job->input.target, o.name) >= 0)
                 return 1;
         /* Nothing keeps the hook from restoring an image now, so there must be none. */
         check.question.fences = false;

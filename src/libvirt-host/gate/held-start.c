@@ -287,21 +287,22 @@ static void remove_dropped_if_named(const DroppedStart *dropped, void *userdata)
         remove_if_named(&dropped->held, userdata);
 }
 
-static void note_start(const char *file) {
-        (void) state_touch(DIR_STARTED, file, 0);
+static void note_start(const char *file, bool is_alive) {
+        if (is_alive)
+                (void) state_touch(DIR_STARTED, file, 0);
         /* An empty file needs no space. */
         if (state_write_number(DIR_STARTED_RUN, file, now_boottime()) < 0 &&
                 state_remove(DIR_STARTED_RUN, file) >= 0)
                 (void) state_touch(DIR_STARTED_RUN, file, 0);
 }
 
-void held_note_instance(const char *uuid, const char *name, bool is_ours) {
+void held_note_instance(const char *uuid, const char *name, bool is_ours, bool is_alive) {
         char file[NAME_FILE_SIZE];
 
         if (!wire_is_uuid(uuid))
                 return;
-        note_start(uuid);
-        note_start(name_file(name, file));
+        note_start(uuid, is_alive);
+        note_start(name_file(name, file), is_alive);
         /* A script of the site can still fail the start, so the service removes its own record. */
         if (is_ours)
                 return;

@@ -58,8 +58,9 @@ void held_report_write(const HeldStart *held, const HeldReport *report);
 /* That of the domain's last record. */
 StartProgress held_last_progress(const char *uuid);
 
-/* For the hook, when an instance runs. Unless fence-virt-start.service has asked for it, it replaces the starts with its UUID or name. */
-void held_note_instance(const char *uuid, const char *name, bool is_ours);
+/* For the hook, when an instance runs. Unless fence-virt-start.service has asked for it, it replaces the starts with its UUID or name.
+ * is_alive: false if it has ended during the site's scripts. A fence may have done that, so DIR_STARTED must not show a later start. */
+void held_note_instance(const char *uuid, const char *name, bool is_ours, bool is_alive);
 /* How long ago that was, for either of them. UINT64_MAX if never, or if the clock has gone back behind it. */
 uint64_t held_instance_age(const char *uuid, const char *name);
 /* usec: CLOCK_BOOTTIME. */

@@ -6,19 +6,23 @@
 #include "protocol/wire.h"
 #include "state/files.h"
 
-static bool parse_line(char *line, bool versioned, InventoryLine *ret) {
+#define HEADER_1 "fence-virt inventory 1\n"
+
+/* version: 0 for a census. */
+static bool parse_line(char *line, unsigned version, InventoryLine *ret) {
         char *uuid = strsep(&line, " "), *numbers = strsep(&line, "\t"), *labels = strsep(&line, "\t");
-        uint64_t seen, flags, node = INVENTORY_ANY;
+        uint64_t seen, flags, node = INVENTORY_ANY, ran_usec = 0;
 
         if (!line || !wire_is_uuid(uuid) || !text_take_number(&numbers, INT64_MAX, &seen) ||
                 !text_take_number(&numbers, UINT8_MAX, &flags) ||
-                (versioned && !text_take_number(&numbers, UINT32_MAX, &node)) || *numbers)
+                (version >= 1 && !text_take_number(&numbers, UINT32_MAX, &node)) ||
+                (version >= 2 && !text_take_number(&numbers, INT64_MAX, &ran_usec)) || *numbers)
                 return false;
-        if (!versioned) {
+        if (version == 0) {
                 seen = 0;
                 flags = DOMAIN_PRESENT | DOMAIN_RUNNING | (flags ? DOMAIN_TRANSIENT : 0);
         }
-        *ret = (InventoryLine){ uuid, line, labels, (uint32_t) node, (uint32_t) flags, seen };
+        *ret = (InventoryLine){ uuid, line, labels, (uint32_t) node, (uint32_t) flags, seen, ran_usec };
         return true;
 }
 
@@ -34,11 +38,12 @@ static int parse_trailer(char *nodes, const InventoryVisitor *visitor, void *use
 }
 
 int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata) {
-        bool versioned = starts_with(text, INVENTORY_HEADER);
+        unsigned version = starts_with(text, INVENTORY_HEADER) ? 2 : starts_with(text, HEADER_1) ? 1 : 0;
+        bool versioned = version > 0;
         bool is_damaged = false;
         int r = 0;
 
-        for (char *rest = text + (versioned ? strlen(INVENTORY_HEADER) : 0); r >= 0;) {
+        for (char *rest = text + (versioned ? strcspn(text, "\n") + 1 : 0); r >= 0;) {
                 char *line = strsep(&rest, "\n");
                 InventoryLine parsed;
 
@@ -48,7 +53,7 @@ int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata)
                         return is_damaged || *rest
                                        ? -EBADMSG
                                        : parse_trailer(line + strlen(INVENTORY_TRAILER), visitor, userdata);
-                if (parse_line(line, versioned, &parsed))
+                if (parse_line(line, version, &parsed))
                         r = visitor->domain(&parsed, userdata);
                 else if (visitor->skips_damage)
                         is_damaged = true;
@@ -69,23 +74,35 @@ static void visit_stored(const InventoryVisitor *visitor, void *userdata) {
 typedef struct InstanceSearch {
         const char *uuid, *name;
         bool found;
+        uint64_t ran_usec; /* only for the UUID */
 } InstanceSearch;
 
 static int find_other_instance(const InventoryLine *line, void *userdata) {
         InstanceSearch *search = userdata;
-        bool is_on_peer = line->node != INVENTORY_LOCAL && line->node != INVENTORY_ANY;
+        bool has_uuid = uuid_equal(line->uuid, search->uuid);
 
-        if (is_on_peer && line->flags & DOMAIN_RUNNING &&
-                (uuid_equal(line->uuid, search->uuid) || streq(line->name, search->name)))
+        if (line->node == INVENTORY_LOCAL || line->node == INVENTORY_ANY)
+                return 0;
+        if (line->flags & DOMAIN_RUNNING && (has_uuid || streq(line->name, search->name)))
                 search->found = true;
+        if (has_uuid && line->ran_usec > search->ran_usec)
+                search->ran_usec = line->ran_usec;
         return 0;
 }
 
-bool held_was_seen_elsewhere(const char *uuid, const char *name) {
+static InstanceSearch search_peers(const char *uuid, const char *name) {
         InstanceSearch search = { uuid, name };
 
         visit_stored(&(InventoryVisitor){ find_other_instance, .skips_damage = true }, &search);
-        return search.found;
+        return search;
+}
+
+bool held_was_seen_elsewhere(const char *uuid, const char *name) {
+        return search_peers(uuid, name).found;
+}
+
+uint64_t inventory_last_run(const char *uuid) {
+        return search_peers(uuid, "").ran_usec;
 }
 
 typedef struct RunningCount {

@@ -7,7 +7,7 @@
 
 #define INVENTORY_NAME         "inventory" /* in STATE_DIR */
 #define PENDING_INVENTORY_NAME "inventory.pending" /* in EXEC_RUN_DIR, until it has been copied there */
-#define INVENTORY_HEADER       "fence-virt inventory 1\n"
+#define INVENTORY_HEADER       "fence-virt inventory 2\n"
 #define INVENTORY_TRAILER      "complete "
 
 /* Node IDs of this host, and of the entries of a census, which have no host. */
@@ -27,7 +27,7 @@ typedef enum DomainFlags {
 typedef struct InventoryLine {
         char *uuid, *name, *labels;
         uint32_t node, flags;
-        uint64_t seen_sec;
+        uint64_t seen_sec, ran_usec;
 } InventoryLine;
 
 typedef struct InventoryVisitor {
@@ -42,5 +42,7 @@ int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata)
 
 /* True if the stored inventory shows a domain with this UUID or name as running on another host. */
 bool held_was_seen_elsewhere(const char *uuid, const char *name);
+/* When it has last shown this domain as running on another host (CLOCK_REALTIME), or 0. */
+uint64_t inventory_last_run(const char *uuid);
 /* The number of domains that it shows as running on this peer. -ENODATA: it has no complete list of that host. */
 int inventory_count_running(uint32_t node);

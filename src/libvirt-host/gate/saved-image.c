@@ -220,11 +220,16 @@ static void apply_stored(const char *file, uint64_t *usec) {
         take_later(usec, state_time(DIR_FENCE_TIMES, file));
 }
 
+uint64_t fence_time_read(const char *uuid) {
+        uint64_t usec = 0;
+
+        apply_stored(hash_file(uuid).text, &usec);
+        return usec;
+}
+
 /* A fence from the future was stored by a clock that was ahead, so it may be older than the image. */
 static void apply_last_fence(const GateDomain *domain, ImageTimes *times) {
-        uint64_t usec = 0, now_usec = clock_usec(CLOCK_REALTIME);
-
-        apply_stored(hash_file(domain->uuid).text, &usec);
+        uint64_t usec = fence_time_read(domain->uuid), now_usec = clock_usec(CLOCK_REALTIME);
         bool is_unordered =
                 domain->fenceable && usec > now_usec + CLOCK_SLACK_USEC && times->saved_usec <= now_usec;
         take_later(is_unordered ? &times->doubt_usec : &times->fenced_usec, usec);

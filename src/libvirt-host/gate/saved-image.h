@@ -59,6 +59,9 @@ bool fence_list_has(const FenceList *list, const GateDomain *domain);
 int fence_list_store(const FenceList *list);
 int fence_time_store(const char *uuid, uint64_t usec);
 
+/* The stored time of the domain's last fence, or 0. */
+uint64_t fence_time_read(const char *uuid);
+
 int image_mark_outdated(const char *name);
 /* For an outdated image. If it is dated ahead of the clock, the time of its fence would not keep it outdated. */
 void image_mark_if_ahead(const char *name);

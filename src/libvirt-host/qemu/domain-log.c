@@ -75,7 +75,6 @@ static LogInstance read_instance(const char *log, const char *start, const char 
                 .stop = find_stop(begin, end),
                 .start_usec = time_of_line(log, start),
                 .stop_usec = time_of_line(log, find_last(begin, end, STOP_LINE)),
-                .saved_usec = time_of_line(log, find_last(begin, end, STOP_LINE "saved\n")),
                 .migration_usec = time_of_line(log, find_last(begin, end, MIGRATION_LINE)) };
 
         find_uuid(begin, end, instance.uuid);
@@ -112,34 +111,6 @@ LogInstance log_last_guest(const char *log, size_t size) {
                 if (size <= strlen(TIME_EXAMPLE)) /* the log begins with that boot */
                         return instance;
         }
-}
-
-/* A restore that was killed while it loaded its memory is logged like one that has run for a year. */
-static bool may_not_have_run(const LogInstance *instance) {
-        if (instance->migration_usec > 0)
-                return false;
-        return instance->stop == LOG_STOP_FAILED ||
-               (instance->is_incoming &&
-                       (instance->stop == LOG_STOP_KILLED || instance->stop == LOG_STOP_NONE));
-}
-
-uint64_t log_last_save(const char *log, size_t size, const char *uuid) {
-        const char *end = log + size, *start = NULL;
-        uint64_t saved_usec = 0;
-
-        do {
-                const char *from = start ? start + 1 : log;
-                const char *next = memmem(from, (size_t) (end - from), START_LINE, strlen(START_LINE));
-                const LogInstance instance = read_instance(log, start, next ?: end);
-
-                /* The UUID is logged at the start, which may have been rotated away. */
-                if (!may_not_have_run(&instance))
-                        saved_usec = !instance.uuid[0] || uuid_equal(instance.uuid, uuid)
-                                             ? instance.saved_usec
-                                             : 0;
-                start = next;
-        } while (start);
-        return saved_usec;
 }
 
 bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon) {

@@ -24,7 +24,7 @@ typedef struct LogInstance {
         bool follows_save; /* the instance before it had the same UUID, and was saved */
         LogStop stop;
         uint64_t start_usec; /* 0 also if that line has been rotated away */
-        uint64_t stop_usec, saved_usec;
+        uint64_t stop_usec;
         /* When its last outgoing migration began. The log does not show whether that was aborted. */
         uint64_t migration_usec;
         char uuid[WIRE_UUID_SIZE + 1]; /* or "". A log belongs to a name, and outlasts its domain */
@@ -34,9 +34,6 @@ typedef struct LogInstance {
 LogInstance log_last_instance(const char *log, size_t size);
 /* The same, but skips the boots that have failed, since the guest is still where it was before them. */
 LogInstance log_last_guest(const char *log, size_t size);
-/* When this domain was saved, or 0 if it has since been booted, shut down or migrated away. A start that has failed and a restore that
- * was killed do not count. */
-uint64_t log_last_save(const char *log, size_t size, const char *uuid);
 
 /* True if this libvirt daemon has terminated the last QEMU, and then taken that for a crash. It does so when it attributes the exit of the
  * previous QEMU to this one. A destroy is logged with another reason, and after a guest's panic the signal follows the reason. */

@@ -89,7 +89,7 @@ Test(held, a_dropped_start_is_remembered_until_another_instance_runs) {
         cr_assert_eq(dropped_add(&restart, REASON), 0);
         dropped_each(take_dropped, &dropped);
         cr_expect(is_same(&dropped.held, &restart) && streq(dropped.reason, REASON));
-        held_note_instance(SAMPLE_UUID(2), restart.name, false);
+        held_note_instance(SAMPLE_UUID(2), restart.name, false, true);
         dropped_each(take_dropped, &later);
         cr_expect_eq(later.held.kind, HELD_NONE);
 }

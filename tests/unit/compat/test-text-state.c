@@ -171,16 +171,21 @@ Test(state, the_inventory_has_the_saved_domains) {
                         .node = 2,
                         .flags = DOMAIN_PRESENT | DOMAIN_UNGATED | DOMAIN_SAVED,
                         .seen_sec = 902,
+                        .ran_usec = 850 * USEC_PER_SEC,
                         .name = my_vm,
                         .labels = none },
         };
-        _cleanup_(inventory_done) Inventory written = {}, c = {};
+        _cleanup_(inventory_done) Inventory written = {}, loaded = {}, c = {};
 
         for (size_t i = 0; i < ELEMENTSOF(sample); i++)
                 cr_assert_geq(inventory_put(&written, &sample[i]), 0);
         inventory_set_complete(&written, 2, true);
         cr_assert_eq(inventory_save(&written, DIR_EXEC_STATE, INVENTORY_NAME), 0);
-        golden_expect_file("inventory-1/saved", scratch_path("inventory"));
+        golden_expect_file("inventory-2/saved", scratch_path("inventory"));
+
+        cr_assert_geq(inventory_load(&loaded, DIR_EXEC_STATE, INVENTORY_NAME), 0);
+        cr_assert_eq(loaded.n, ELEMENTSOF(sample));
+        cr_expect(loaded.list[0].ran_usec == 0 && loaded.list[1].ran_usec == sample[1].ran_usec);
 
         golden_install("inventory-1/saved", "inventory");
         cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME), 0);

@@ -7,6 +7,7 @@
 #include "basic/unix-connect.h"
 #include "gate/saved-image.h"
 #include "gate/start-lock.h"
+#include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 
@@ -82,6 +83,45 @@ Test(hook, an_image_from_before_a_fence_is_not_restored) {
         cr_expect_eq(hook_call("prepare", "begin").status, 0);
         cr_assert_eq(fence_time_store(WEB_UUID, clock_usec(CLOCK_REALTIME)), 0);
         expect_refusal("prepare", "older than a fence");
+}
+
+static void put_peer_run(uint64_t usec) {
+        char text[200];
+
+        (void) snprintf(text, sizeof(text),
+                "fence-virt inventory 2\n" WEB_UUID " 5 1 2 %llu\t\tweb\ncomplete 2 \n",
+                (unsigned long long) usec);
+        put_file(STATE_DIR "/inventory", text);
+}
+
+Test(hook, virsh_restore_needs_a_run_on_any_host_since_the_last_fence) {
+        uint64_t fenced_usec = clock_usec(CLOCK_REALTIME) - 60 * USEC_PER_SEC;
+
+        cr_expect_eq(hook_call("restore", "begin").status, 0, "it was never fenced");
+        cr_assert_eq(fence_time_store(WEB_UUID, fenced_usec), 0);
+        expect_refusal("restore", "is not known to have run since");
+        put_peer_run(fenced_usec - 1);
+        cr_assert_eq(state_advance(DIR_STARTED, WEB_UUID, fenced_usec - 1), 0);
+        expect_refusal("restore", "touch " HOOK_STATE_DIR "/started/" WEB_UUID);
+
+        put_peer_run(fenced_usec + 1);
+        cr_expect_eq(hook_call("restore", "begin").status, 0);
+        put_peer_run(0);
+        cr_assert_eq(state_touch(DIR_STARTED, WEB_UUID, 0), 0);
+        cr_expect_eq(hook_call("restore", "begin").status, 0);
+}
+
+Test(hook, a_restart_is_refused_if_its_domain_is_undefined_meanwhile) {
+        const HeldStart held = open_reboot();
+
+        cr_assert_eq(held_add(&held), 0);
+        cr_assert_eq(state_write(DIR_PERSISTENT, WEB_UUID, "<domain/>", 0), 0);
+        _cleanup_close_ int lease = start_lease_begin(DIR_LEASES, WEB_UUID, 0);
+        cr_assert_geq(lease, 0);
+        (void) unlink(LIBVIRT_DEFINITION_DIR "/web.xml");
+        expect_refusal("prepare", "changed or undefined");
+        put_file(LIBVIRT_DEFINITION_DIR "/web.xml", "<domain/>");
+        expect_refusal("prepare", "changed or undefined");
 }
 
 Test(hook, an_attempt_is_refused_once_its_lease_has_expired) {

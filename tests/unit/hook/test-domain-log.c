@@ -183,39 +183,6 @@ Test(domain_log, a_start_was_killed_only_if_qemu_has_exited_without_an_error) {
                 cr_expect_eq(start_error_shows_kill(rows[i].error), rows[i].was_killed, "%s", rows[i].error);
 }
 
-Test(domain_log, a_save_counts_until_the_guest_has_run_again) {
-        static const struct {
-                const char *log;
-                bool is_saved;
-        } table[] = {
-                { START UUID(1) END("saved"), true },
-                { START UUID(1) END("saved") START UUID(1) INCOMING END("failed"), true },
-                { END("saved"), true },
-                { START UUID(2) END("saved"), false },
-                { START UUID(1) END("saved") START UUID(1) INCOMING END("destroyed"), true },
-                { END("saved") START INCOMING END("crashed") START INCOMING START END("failed"), true },
-                { START UUID(1) END("saved") START UUID(1) END("destroyed"), false },
-                { START UUID(1) END("saved") START UUID(1) INCOMING END("shutdown"), false },
-                { START UUID(1) END("saved") START UUID(1) INCOMING MIGRATE END("migrated"), false },
-                { START UUID(1) INCOMING END("destroyed"), false },
-                { "", false },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                cr_expect_eq(log_last_save(table[i].log, strlen(table[i].log),
-                                     "00000000-0000-4000-8000-000000000001") != 0,
-                        table[i].is_saved, "row %zu", i);
-}
-
-Test(domain_log, a_save_outlasts_any_number_of_killed_restores) {
-        static const char restore[] = START UUID(1) INCOMING END("destroyed");
-        char log[201 * sizeof(restore)], *end = stpcpy(log, START UUID(1) END("saved"));
-
-        for (unsigned i = 0; i < 200; i++)
-                end = stpcpy(end, restore);
-        cr_expect_neq(log_last_save(log, strlen(log), "00000000-0000-4000-8000-000000000001"), 0);
-}
-
 Test(domain_log, a_stop_that_is_not_logged_is_old_only_after_a_boot) {
         const uint64_t now = START_USEC + 3600 * USEC_PER_SEC, early = START_USEC - 1, late = START_USEC + 1;
         const LogInstance stopped = parse(START END("crashed")), started = parse(START), rotated = parse("");
