@@ -132,9 +132,9 @@ The hook refuses a start, and _virsh start_ shows the reason, in these cases; se
 
 - The start gate holds the domain, or another host holds its start lock.
 - Its managed save image is older than a fence, or in doubt.
-- It is a *virsh restore*, and the domain was fenced after its last save on this host. libvirt does not say which image it restores,
-  so restore a later image on the host that has saved it.
-- The start is fence-virt's own, and was cancelled, has lost its start lock, or is too late for a single host.
+- It is a *virsh restore*, and the domain has not run since its last fence.
+- The start is fence-virt's own, and was cancelled, has lost its start lock, or is too late for a single host. Or the domain was
+  changed or undefined as that start began.
 
 Otherwise it exits with 0, even if the program fails. Since events may then have been missed, it deletes the records of
 domains that stopped here.

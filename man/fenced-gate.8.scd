@@ -133,7 +133,8 @@ A held start must not undo what has happened since. The host therefore forgets t
 - An _off_ for the domain has succeeded on any host.
 - A domain with the same UUID or name has been started since, here or on a connected host, even if it has stopped again or a _started_ hook
   script has failed it.
-- The domain was undefined, or another domain has taken its name.
+- The domain was undefined, or another domain has taken its name. libvirt delays *virsh undefine* during a start, and then leaves the guest running.
+  So the host destroys a guest that is undefined during its restart, or within a second of it.
 - The start is an autostart, and the domain no longer has autostart.
 - The start is a restart, this host went down before it could make it, and another host has told a requester meanwhile that the guest is off. The
   requester relies on that answer, whether it came from an _off_ or from a _status_ request.
@@ -196,6 +197,7 @@ A start is dropped in these cases:
 - The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can also kill a new QEMU by mistake.
   With such a version, the host therefore starts the guest again if the QEMU was less than a second old, or if other domains were starting or stopping
   around the time of the fence. After a *virsh destroy*, check that the guest stays off.
+- The domain was reverted to a snapshot after its fence.
 - The domain has migrated to a host that is not connected.
 - The domain is transient, and its definition was lost when the host rebooted.
 - The start needs the other hosts, but this host has since been made a single host.

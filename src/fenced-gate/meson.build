@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-libfenced_gate = static_library('fenced-gate', 'decide.c', 'images.c', 'leave.c', 'open.c', 'start.c', 'starters.c',
+libfenced_gate = static_library('fenced-gate', 'decide.c', 'disposal.c', 'images.c', 'leave.c', 'open.c', 'start.c', 'starters.c',
         dependencies: [change_dep, gate_dep])
 fenced_gate_dep = declare_dependency(link_with: libfenced_gate, include_directories: include_directories('.'), dependencies: [change_dep, gate_dep])
 

@@ -7,6 +7,7 @@
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "basic/wait.h"
+#include "disposal.h"
 #include "gate/held-disks.h"
 #include "gate/held-start.h"
 #include "gate/inventory-text.h"
@@ -31,6 +32,8 @@
 #define YOUNG_USEC    USEC_PER_SEC
 /* How long before a record the start or stop of another domain may have begun to occupy libvirt's thread. */
 #define BUSY_USEC (60 * USEC_PER_SEC)
+/* A domain that is undefined this soon after its restart was meant to be deleted. */
+#define DISPOSAL_USEC USEC_PER_SEC
 enum { PERMISSION_SEC = 15 };
 
 typedef struct Starter {
@@ -41,6 +44,7 @@ typedef struct Starter {
         virConnectPtr connection;
         char peers_reply[HELD_REASON_SIZE];
         pid_t orphaned_hook; /* or 0 */
+        uint64_t definition_usec; /* the time of the stored definition at the last lookup, or 0 */
 } Starter;
 
 static const char *name_of(const HeldStart *held) {
@@ -55,11 +59,13 @@ static bool is_current(const Starter *s) {
         return held_read(s->held.uuid).id == s->held.id;
 }
 
-/* With the lease. A worker that has ended the permit and finds no lease replies, also on a host whose hook is inactive. */
+/* With the lease. A worker that has ended the permit and finds no lease replies, also on a host whose hook is inactive.
+ * The hook sees a change of the definition only if it is later than the lease. */
 static bool is_still_permitted(const Starter *s) {
         const HeldStart held = held_read(s->held.uuid);
 
-        return held.id == s->held.id && !start_permit_was_ended(&held, now_boottime());
+        return held.id == s->held.id && !start_permit_was_ended(&held, now_boottime()) &&
+               domain_file_time(LIBVIRT_DEFINITION_DIR, s->held.name) == s->definition_usec;
 }
 
 static int open_qemu(const HeldStart *held, pid_t *ret_pid) {
@@ -150,6 +156,9 @@ static ImageState judge_image(const HeldStart *held) {
 
 static void look_up(Starter *s) {
         start_look_up(s->connection, &s->held, &s->facts);
+        s->definition_usec = domain_file_time(LIBVIRT_DEFINITION_DIR, s->held.name);
+        s->facts.was_reverted =
+                s->facts.domain == START_DOMAIN_STOPPED && disposal_finds_revert(s->connection, &s->held);
         /* The file has the domain's name, so it may be that of its replacement. */
         s->facts.was_edited = s->facts.domain != START_DOMAIN_REPLACED &&
                               held_disks_have_become_shared(&s->held, s->held.name);
@@ -287,15 +296,16 @@ static void report(Starter *s, StartProgress progress, const char *error) {
 
 /* The steps */
 
-static bool has_survived(const HeldStart *held, unsigned long version, pid_t *ret_pid) {
+static InstanceFate await_fate(const Starter *s, uint64_t usec, pid_t *ret_pid) {
+        const HeldStart *held = &s->held;
         _cleanup_close_ int pidfd = open_qemu(held, ret_pid);
         uint64_t age_usec = held_instance_age(held->uuid, held->name);
 
         if (pidfd >= 0)
-                return version >= VERSION_EXIT_RACE_FIXED || !process_exits_within(pidfd, SURVIVES_USEC);
+                return disposal_watch(s->connection, held, pidfd, s->definition_usec != 0, usec);
         if (pidfd != -ENOENT && pidfd != -ESRCH)
-                return true; /* the check has failed */
-        return age_usec > YOUNG_USEC && age_usec < held_age(held);
+                return FATE_RUNS; /* the check has failed */
+        return age_usec > YOUNG_USEC && age_usec < held_age(held) ? FATE_RUNS : FATE_EXITED;
 }
 
 /* A QEMU that has not survived is started again, unless it was stopped on purpose. libvirt logs the reason when it notices the exit. */
@@ -350,7 +360,10 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
                 return START_RESULT_KILLED;
         if (result != START_RESULT_STARTED)
                 return result;
-        if (has_survived(&s->held, version, ret_pid)) {
+        InstanceFate fate = await_fate(s, version < VERSION_EXIT_RACE_FIXED ? SURVIVES_USEC : 0, ret_pid);
+        if (fate == FATE_DELETED)
+                return START_RESULT_NO_DEFINITION;
+        if (fate == FATE_RUNS) {
                 if (version < VERSION_EXIT_RACE_FIXED && !held_is_automatic(&s->held))
                         leave_standby(s);
                 return result;
@@ -368,7 +381,7 @@ static bool is_held_back(const Starter *s) {
 
         return (gate_is_enforced() && !gate_is_open()) || start_lock_is_held(s->held.uuid) ||
                (lease.expiry_usec != 0 && now_boottime() >= lease.expiry_usec) ||
-               judge_image(&s->held) < IMAGE_CURRENT;
+               judge_image(&s->held) < IMAGE_CURRENT || held_is_redefined(s->held.uuid, s->held.name);
 }
 
 /* The lease is written before the record and the start lock are read again. An off request and a peer's lock do the opposite. Otherwise:
@@ -452,6 +465,18 @@ static void close_record(Starter *s) {
                         log_error_errno(r, "Failed to remove the held start of %s: %m", name_of(&s->held));
 }
 
+/* Without a record, since the start is done. Another record follows the exit of this QEMU, which ends the wait. */
+static void await_disposal(const Starter *s) {
+        pid_t pid = 0;
+
+        if (s->held.kind != HELD_RESTART || s->definition_usec == 0 || !s->connection ||
+                s->report.progress.stage != START_STAGE_DONE)
+                return;
+        _cleanup_close_ int pidfd = open_qemu(&s->held, &pid);
+        if (pidfd >= 0 && pid == s->report.progress.pid)
+                (void) disposal_watch(s->connection, &s->held, pidfd, true, DISPOSAL_USEC);
+}
+
 static void serve_record(Starter *s) {
         for (HeldStart current; (current = held_read(s->held.uuid)).id == s->held.id;) {
                 s->held.permit_end_usec = current.permit_end_usec;
@@ -483,6 +508,10 @@ static void serve_record(Starter *s) {
                         if (s->report.progress.stage < START_STAGE_DONE)
                                 report(s, start_note_step(s->report.progress, step), NULL);
                         close_record(s);
+                        /* That of a starter that has died, on a host whose hook does not remove it. */
+                        if (step.kind == START_STEP_FINISH)
+                                start_lease_tidy(DIR_LEASES, s->held.uuid);
+                        await_disposal(s);
                         return;
                 }
                 s->facts = (StartFacts){};

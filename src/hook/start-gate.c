@@ -203,7 +203,8 @@ static bool admits_image(const char *name, const GateDomain *domain) {
 /* For a start of fence-virt-start.service. */
 static bool admits_attempt(const char *name, const char *uuid, const StartLease *lease) {
         const HeldStart held = held_read(uuid);
-        StartFacts facts = { .was_edited = held_disks_have_become_shared(&held, name) };
+        StartFacts facts = { .was_edited = held_disks_have_become_shared(&held, name),
+                .is_redefined = held_is_redefined(uuid, name) };
 
         if (start_relies_on_only_host(&held, facts.was_edited)) {
                 facts.has_gate = gate_is_enforced();
@@ -215,6 +216,8 @@ static bool admits_attempt(const char *name, const char *uuid, const StartLease 
                 return true;
         case START_VETO_CANCELLED:
                 return refuse_start("the held start was cancelled.");
+        case START_VETO_REDEFINED:
+                return refuse_start("the domain was changed or undefined as its restart began.");
         case START_VETO_NOT_ONLY_HOST:
                 return refuse_start(start_cause_text(
                         held.permit == PERMIT_DISKS ? START_CAUSE_EDITED : START_CAUSE_NOT_ONLY_HOST));

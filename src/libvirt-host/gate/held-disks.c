@@ -45,3 +45,9 @@ bool held_disks_have_become_shared(const HeldStart *held, const char *name) {
                 explicit_bzero(xml, strlen(xml));
         return verdict == STORAGE_SHARED || (was_edited && verdict != STORAGE_LOCAL);
 }
+
+bool held_is_redefined(const char *uuid, const char *name) {
+        if (domain_file_time(LIBVIRT_DEFINITION_DIR, name) == 0)
+                return state_exists(DIR_PERSISTENT, uuid);
+        return stored_definition_has_changed(name, state_time(DIR_LEASES, uuid));
+}

@@ -65,6 +65,7 @@ static const struct {
                 "libvirt has not started it within a minute of its first refusal." },
         [START_CAUSE_KILLED] = { START_IS_GIVEN_UP,
                 "its new QEMU was ended during the start, as by virsh destroy." },
+        [START_CAUSE_REVERTED] = { START_IS_GIVEN_UP, "it was reverted to a snapshot after its fence." },
 };
 
 StartCauseClass start_cause_class(StartCause cause) {
@@ -210,6 +211,8 @@ static StartStep decide_stopped(const HeldStart *held, const StartFacts *f, bool
                 return drop_because(START_CAUSE_UNDEFINED);
         if (held->kind == HELD_AUTOSTART && !f->has_autostart)
                 return drop_because(START_CAUSE_NO_AUTOSTART);
+        if (f->was_reverted)
+                return drop_because(START_CAUSE_REVERTED);
         if (f->image == IMAGE_OUTDATED)
                 return f->image_stays ? wait_because(START_CAUSE_IMAGE_STAYS) : step(START_STEP_SET_ASIDE);
         if (f->image == IMAGE_IN_DOUBT)
@@ -337,6 +340,9 @@ StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const Start
                 return START_VETO_CANCELLED;
         if (start_permit_was_ended(held, f->now_usec))
                 return START_VETO_EXPIRED;
+        /* A restart brings its own definition, so libvirt would even create a domain that has just been deleted. */
+        if (held->kind == HELD_RESTART && f->is_redefined)
+                return START_VETO_REDEFINED;
         /* A host that has been connected since makes the attempt with the consent of its peers. */
         bool has_consent = expiry_usec != 0 || f->has_gate;
         return !has_consent && !f->is_only_host && start_relies_on_only_host(held, f->was_edited)

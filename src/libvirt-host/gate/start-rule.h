@@ -118,6 +118,7 @@ typedef enum StartCause {
         START_CAUSE_NOT_ONLY_HOST,
         START_CAUSE_REFUSED,
         START_CAUSE_KILLED,
+        START_CAUSE_REVERTED,
         _START_CAUSE_MAX,
 } StartCause;
 
@@ -194,10 +195,14 @@ typedef struct StartFacts {
         StartDaemon daemon;
         StartDomain domain;
         bool has_autostart, was_edited; /* with `domain`. The second: see held-disks.h */
+        bool was_reverted; /* likewise: to a snapshot, since a restart was accepted */
         ImageState image; /* likewise */
         bool image_stays; /* START_STEP_SET_ASIDE has failed */
         StartPeers peers;
         uint64_t lock_expiry_usec; /* with START_PEERS_GRANT; 0 if no lock was needed */
+
+        /* Only for start_recheck(). */
+        bool is_redefined; /* or undefined, since the lookup that has led to the attempt */
 } StartFacts;
 
 typedef enum StartStepKind {
@@ -247,10 +252,11 @@ typedef enum StartVeto {
         START_VETO_CANCELLED,
         START_VETO_EXPIRED,
         START_VETO_NOT_ONLY_HOST,
+        START_VETO_REDEFINED,
 } StartVeto;
 
 /* For the hook, each time that it can refuse an attempt. expiry_usec: of the lease, with its renewals. Reads now_usec, was_edited,
- * is_only_host and has_gate of the facts. */
+ * is_redefined, is_only_host and has_gate of the facts. */
 StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *facts);
 
 /* For the hook, when an instance runs under a lease: false if another client must have started it, since the lease's writer has died
