@@ -126,7 +126,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Concurrent start*
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
-	refuse the second start. They can miss it if libvirt delays either start.
+	refuse the second start. They can miss it if libvirt delays the restart after the hook's last check, and the hosts also lose contact or a second start
+	follows the refusal at once. The same goes for a start that libvirt has not even begun, because it hangs.
 
 	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then unsafe in two more cases: while a fence waits
 	for a QEMU that hangs on its storage; and just after an _off_, when an _on_ request can still start web2 on kvm1.
@@ -515,7 +516,7 @@ instance can no longer open the image, and NFS refuses its writes. Extended attr
 reference count that another host has stored there.
 
 With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing
-files; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members
+files, and no start has to wait; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members
 that lack the label, and prints the commands for those that are shut off. It covers disk images on NFS, SMB, CephFS, GFS2, OCFS2,
 GPFS, Lustre, BeeGFS, 9p and FUSE file systems. It does not warn with _OnlyHost=yes_, with _dynamic_ownership = 0_ in _qemu.conf_,
 or if the server squashes root.

@@ -95,6 +95,7 @@ command that the refusal prints.
 
 # STARTS
 
+
 _fence-virt-start.service_ makes every start of a local QEMU domain that fence-virt has accepted:
 
 - the restart of a _reboot_, and the start of an _on_;
@@ -215,11 +216,16 @@ the _off_ has failed only because its time ran out, the host still completes it,
 
 Before fence-virt starts a domain that other hosts could start too, those hosts confirm that it is not running there, and grant the
 starting host a _start lock_. Their hooks then refuse to start the domain. The starting host renews the lock until the start has ended, however slow
-libvirt or another hook is, and then releases it. A start on another host that is still in a _prepare_ script when the lock is
-released is refused too.
+libvirt or another hook is, and then releases it.
 
-A lock that is not renewed expires after ten seconds. The starting host's hook then refuses the start. But if the hook had
-admitted the start before the lock expired, another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
+A lock that is not renewed expires after ten seconds, or as soon as its host is down. The starting host's hook then refuses the start. But if the hook had
+admitted the start before the hosts lost contact, another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
+
+A start that began under the lock is refused however long your own scripts delay it. The lock therefore stays until libvirt on that host has no
+child process that may be such a script. If it stays for longer than ten seconds, or the executor is not running, it refuses only one start.
+
+The host that has killed a guest also holds the lock while its libvirt is late in cleaning up, if that would take a shared image from the next
+instance; see "Images on a shared file system" in *fence-virt*(7).
 
 # MAINTENANCE
 

@@ -5,7 +5,6 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
-#include "gate/start-lock.h"
 #include "ipc/change-protocol.h"
 #include "protocol/wire.h"
 #include "state/files.h"
@@ -58,11 +57,10 @@ static void remove_expired_files(void) {
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
                 bool is_recent = died_within(&record, DEFINITION_KEEP_SEC * USEC_PER_SEC);
 
-                if (is_idle && !is_recent && !start_lock_is_in_use(uuid)) {
+                if (is_idle && !is_recent) {
                         remove_marker(uuid, UNDELIVERED_SUFFIX);
                         remove_marker(uuid, REPLIED_SUFFIX);
                         remove_marker(uuid, DELAYED_SUFFIX);
-                        remove_marker(uuid, START_LOCK_SUFFIX);
                         (void) state_remove(DIR_INTENTS, uuid);
                 }
         }

@@ -106,7 +106,7 @@ int log_marker_error(const char *name, int r) {
 int lifecycle_prepare(const char *uuid) {
         int k = job_instance_prepare(uuid);
 
-        if (start_lock_refuses_start(uuid, file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH))) {
+        if (start_lock_refuses_start(uuid)) {
                 job_instance_forget(uuid);
                 return -EALREADY;
         }
@@ -115,7 +115,7 @@ int lifecycle_prepare(const char *uuid) {
 }
 
 int lifecycle_migrate(const char *name, const char *uuid) {
-        start_lock_release(uuid, UINT64_MAX);
+        start_lock_remove(uuid, UINT64_MAX);
         return 0;
 }
 

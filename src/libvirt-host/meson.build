@@ -7,6 +7,7 @@ libvirt_host_dep = declare_dependency(include_directories: libvirt_host_inc, dep
         'gate/held-start.c',
         'gate/image-rule.c',
         'gate/inventory-text.c',
+        'gate/lock-rule.c',
         'gate/maintenance.c',
         'gate/saved-image.c',
         'gate/start-lock.c',

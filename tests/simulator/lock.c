@@ -23,7 +23,7 @@ static bool is_renewable(const StartLease *lease, uint64_t now_usec) {
 }
 
 bool lease_needs_renewal(const StartLease *lease, uint64_t now_usec) {
-        return is_renewable(lease, now_usec) &&
+        return lease->is_held && lease->expiry_usec != 0 &&
                lease->expiry_usec + LOCK_RENEW_USEC <= lock_expiry(now_usec);
 }
 

@@ -45,6 +45,7 @@ typedef enum Truth {
         TRUTH_REQUEST_ENDS = BIT(24),
         TRUTH_NOT_ONLY_HOST = BIT(25),
         TRUTH_REFUSED_FOR_LONG = BIT(26),
+        TRUTH_REVERTED = BIT(27),
 } Truth;
 
 const char *violation_name(Violation violation) {
@@ -116,6 +117,7 @@ static unsigned truths_of(const Host *h) {
                        TRUTH_REFUSED_FOR_LONG) |
                when(!is_connected && h->wish.had_peers && !is_automatic, TRUTH_DISCONNECTED) |
                when(h->has_departed, TRUTH_DEPARTED) |
+               when(h->reverted_usec > held->accepted_usec, TRUTH_REVERTED) |
                when(w->is_transient && !h->has_kept_definition, TRUTH_DEFINITION_LOST) |
                when(is_automatic && (!is_connected || h->gate_is_overridden), TRUTH_UNGUARDED) |
                when(lasts(h, h->settled_usec), TRUTH_UNSETTLED);
@@ -244,6 +246,7 @@ void check_step(Host *h, StartStep step) {
                 [START_CAUSE_REQUEST_ENDED] = TRUTH_REQUEST_ENDS,
                 [START_CAUSE_NOT_ONLY_HOST] = TRUTH_NOT_ONLY_HOST,
                 [START_CAUSE_REFUSED] = TRUTH_REFUSED_FOR_LONG,
+                [START_CAUSE_REVERTED] = TRUTH_REVERTED,
         };
         static const unsigned of_refusal = TRUTH_BUSY | TRUTH_FAILING | TRUTH_REFUSED_FOR_LONG;
         const Starter *s = &h->starter;
@@ -302,6 +305,7 @@ void check_attempt(Host *h, Call *call) {
                 return;
         check_host(h);
         call->number = ++wish->n_attempts;
+        call->is_restart = h->record.kind == HELD_RESTART;
         call->is_under_kill = h->record.permit == PERMIT_KILL;
         if (call->number == 1 && call->expiry_usec == h->record.permit_end_usec)
                 call->gaps |= wish->lock_gaps;
@@ -341,8 +345,6 @@ void check_launch(Host *h) {
                 expiry_usec = call->expiry_usec;
         if (is_ours && call->checked_usec < expiry_usec && host_clock(h) >= expiry_usec && !is_prompt)
                 call->gaps |= gap_enter(h, GAP_LATE_LAUNCH);
-        if (call->began_under_lock)
-                call->gaps |= gap_enter(h, GAP_OUTLASTED_LOCK);
         Gaps own = gaps_of_call(h), crossing = 0;
         /* A single host relies on its kill. */
         uint64_t informed_usec =
@@ -370,6 +372,9 @@ void check_launch(Host *h) {
         if (is_unwanted)
                 violate_in(h, own, VIOLATION_START_AFTER_STOP,
                         "the guest was stopped on purpose after the record was accepted");
+        if (call->is_restart && call->record_id == h->wish.id && h->reverted_usec > h->wish.accepted_usec)
+                violate_in(h, own, VIOLATION_START_AFTER_STOP,
+                        "the guest was reverted after the record was accepted");
         if (is_ours && h->image.saved_usec != 0 && h->image.saved_usec <= h->fenced_usec &&
                 !h->world->is_over)
                 violate_in(h, own, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");

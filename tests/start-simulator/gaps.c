@@ -15,9 +15,6 @@ static const struct {
 } gaps[_GAP_MAX] = {
         [GAP_LATE_LAUNCH] = { "late-launch", "the permit ends between its last check and the launch of QEMU",
                 SECOND | STOP | BIT(VIOLATION_OUTDATED_IMAGE), 700 },
-        [GAP_OUTLASTED_LOCK] = { "outlasted-lock",
-                "the administrator's start on a peer begins under the start lock, and reaches our hook after that",
-                SECOND, 500 },
         [GAP_FOREIGN_RELEASE] = { "foreign-release",
                 "the end of one lease releases the start lock of another host", SECOND | STOP, 20 },
         [GAP_LATE_EDIT] = { "late-edit",

@@ -12,7 +12,7 @@ bool hook_admits(Host *h) {
         if (!h->world->has_hook)
                 return true;
         if (h->phase == PHASE_PREPARE_BEFORE &&
-                (gate_holds(h) || image_judge(&h->image) < IMAGE_CURRENT || is_locked_by_peer(h))) {
+                (gate_holds(h) || image_judge(&h->image) < IMAGE_CURRENT || lock_refuses(h))) {
                 trace(h, "hook: refuses because of the gate, the image or the start lock");
                 return false;
         }
@@ -20,7 +20,8 @@ bool hook_admits(Host *h) {
                 return true;
         const StartFacts facts = { host_clock(h), .is_only_host = h->world->site == SITE_ONLY_HOST,
                 .has_gate = h->world->site == SITE_CONNECTED,
-                .was_edited = h->edited_usec > h->record.accepted_usec };
+                .was_edited = h->edited_usec > h->record.accepted_usec,
+                .is_redefined = h->reverted_usec >= h->lease_usec };
         StartVeto veto = start_recheck(&h->record, h->lease.expiry_usec, &facts);
         h->call.checked_usec = host_clock(h);
         h->call.expiry_usec = h->lease.expiry_usec;

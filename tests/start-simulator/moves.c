@@ -39,7 +39,7 @@ static void admin_start(Host *h) {
                 if (has_qemu(other))
                         return;
         trace(h, "administrator: starts the guest");
-        libvirt_start(h, (Call){ .began_under_lock = is_locked_by_peer(h) });
+        libvirt_start(h, (Call){});
 }
 
 static void admin_stop(Host *h) {
@@ -97,6 +97,15 @@ static void admin_undefine(Host *h) {
         h->has_autostart = false;
         h->image.saved_usec = 0;
         trace(h, "administrator: %s the guest", h->definition == DEFINITION_NONE ? "undefines" : "replaces");
+}
+
+/* To a snapshot without memory. Only the hook closes the window between the starter's last look and its call. */
+static void admin_revert(Host *h) {
+        if (h->phase != PHASE_OFF || h->definition != DEFINITION_STORED || !h->world->has_hook ||
+                !is_usable(h))
+                return;
+        trace(h, "administrator: reverts the guest");
+        h->reverted_usec = world_now(h->world);
 }
 
 static void admin_disable_autostart(Host *h) {
@@ -165,6 +174,14 @@ static void silence(Host *h) {
         h->silent_until = fault_end(h->world);
 }
 
+static void stop_executor(Host *h) {
+        if (h->world->site != SITE_CONNECTED)
+                return;
+        silence(h);
+        trace(h, "fault: its executor is away");
+        h->executor_away_until = h->silent_until;
+}
+
 static void close_gate(Host *h) {
         if (h->world->site != SITE_CONNECTED)
                 return;
@@ -199,10 +216,10 @@ static void reset(Host *h) {
         check_reset(h);
         Host next = { w, h->index, .definition = h->definition, .has_autostart = h->has_autostart,
                 .has_kept_definition = h->has_kept_definition && chance(w, 50),
-                .edited_usec = h->edited_usec, .was_seen_elsewhere = h->was_seen_elsewhere,
-                .has_departed = h->has_departed, .image = h->image, .fenced_usec = h->fenced_usec,
-                .owed_off_usec = h->owed_off_usec, .stored = h->stored, .started_usec = h->started_usec,
-                .wish = h->wish };
+                .edited_usec = h->edited_usec, .reverted_usec = h->reverted_usec,
+                .was_seen_elsewhere = h->was_seen_elsewhere, .has_departed = h->has_departed,
+                .image = h->image, .fenced_usec = h->fenced_usec, .owed_off_usec = h->owed_off_usec,
+                .stored = h->stored, .started_usec = h->started_usec, .wish = h->wish };
 
         memcpy(next.known_started_usec, h->known_started_usec, sizeof(next.known_started_usec));
         *h = next;
@@ -222,7 +239,7 @@ static void move(World *w) {
                 { close_gate }, { starter_kill }, { reset }, { admin_withdraw_only_host, true },
                 { request_reboot, .needs_start = true }, { request_on, .needs_start = true },
                 { request_lose_worker, .needs_start = true }, { request_lose_executor, .needs_start = true },
-                { request_lose_files, .needs_start = true } };
+                { request_lose_files, .needs_start = true }, { admin_revert }, { stop_executor } };
         size_t i = between(w, 0, ELEMENTSOF(moves) - 1);
         Host *h = &w->hosts[chance(w, 30) ? 0 : between(w, 0, w->n_hosts - 1)];
 

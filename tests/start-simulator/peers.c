@@ -13,6 +13,47 @@ bool is_locked_by_peer(const Host *h) {
         return lock_is_held(&h->lock, world_now(h->world));
 }
 
+void lock_remove(Host *h) {
+        lock_release(&h->lock);
+        h->lock_stage = LOCK_GONE;
+        h->look_timer = 0;
+}
+
+bool lock_refuses(Host *h) {
+        LockStage stage = is_locked_by_peer(h)         ? LOCK_HELD
+                          : h->lock_stage == LOCK_GONE ? LOCK_GONE
+                                                       : LOCK_ENDED;
+
+        if (stage == LOCK_ENDED)
+                lock_remove(h);
+        return lock_refuses_start(stage, h->lease.is_held);
+}
+
+/* As granted-locks.c. */
+static void on_look(void *userdata, void *data) {
+        Host *h = userdata;
+
+        if (!timer_fires(h, &h->look_timer))
+                return;
+        if (!lasts(h, h->executor_away_until)) {
+                h->has_missed_script = !h->has_missed_script && mishap(h->world, 10);
+                h->lock_stage = lock_after_look(
+                        h->lock_stage, is_starting(h) && hook_is_visible(h) && !h->has_missed_script);
+        }
+        if (h->lock_stage != LOCK_GONE) {
+                timer_set(h, &h->look_timer, h->lock_stage == LOCK_QUIET ? 50 * MSEC : 200 * MSEC, on_look);
+                return;
+        }
+        trace(h, "executor: removes the start lock");
+        lock_remove(h);
+}
+
+static void grant_lock(Host *h) {
+        lock_take(&h->lock, world_now(h->world));
+        h->lock_stage = LOCK_HELD;
+        timer_set(h, &h->look_timer, START_LOCK_USEC, on_look);
+}
+
 static bool reaches_all(const Host *h) {
         for (unsigned i = 0; i < h->world->n_hosts; i++)
                 if (!can_reach(h, &h->world->hosts[i]))
@@ -58,7 +99,7 @@ bool peers_lock(Host *h) {
                         return false;
         for (Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
                 if (peer != h && can_reach(h, peer))
-                        lock_take(&peer->lock, world_now(w));
+                        grant_lock(peer);
         trace(h, "executor: takes the start lock");
         return true;
 }
@@ -77,8 +118,9 @@ bool peers_report_start(Host *h, uint64_t accepted_usec) {
 void peers_release(Host *h) {
         note_release(h);
         for (Host *peer = h->world->hosts; peer < h->world->hosts + h->world->n_hosts; peer++)
-                if (peer != h && can_reach(h, peer))
-                        lock_release(&peer->lock);
+                if (peer != h && can_reach(h, peer) && peer->lock_stage == LOCK_HELD &&
+                        !lasts(h, peer->executor_away_until))
+                        timer_set(peer, &peer->look_timer, MSEC, on_look);
 }
 
 static void update_inventory(Host *h) {

@@ -196,6 +196,8 @@ static void await_lookup(Host *h) {
         s->facts.domain = s->is_connected ? libvirt_look_up(h) : START_DOMAIN_UNKNOWN;
         s->facts.has_autostart = s->is_connected && h->has_autostart && h->definition == DEFINITION_STORED;
         s->facts.was_edited = h->edited_usec > s->held.accepted_usec;
+        s->facts.was_reverted = s->held.kind == HELD_RESTART && h->reverted_usec > s->held.accepted_usec;
+        s->looked_up_usec = world_now(h->world);
         s->facts.image = image_judge(&h->image);
         go(h, STARTER_OBSERVE_SITE);
 }
@@ -318,11 +320,12 @@ static void on_timer(void *userdata, void *data) {
                 break;
         case STARTER_LEASE:
                 h->lease = (StartLease){ true, s->step.expiry_usec, true };
+                h->lease_usec = world_now(h->world);
                 go(h, STARTER_BEGIN);
                 break;
         case STARTER_BEGIN:
                 if (!is_current(h) || start_permit_was_ended(&h->record, host_clock(h)) ||
-                        is_locked_by_peer(h)) {
+                        is_locked_by_peer(h) || h->reverted_usec >= s->looked_up_usec) {
                         end_lease(h);
                         break;
                 }

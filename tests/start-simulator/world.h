@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A model of one guest on up to three hosts, around the real start-rule.c, image-rule.c, start-wait.c and start-meet.c. It imitates their
+/* A model of one guest on up to three hosts, around the real start-rule.c, image-rule.c, lock-rule.c, start-wait.c and start-meet.c. It imitates their
  * callers, and assumes this:
  *
  * - The clocks agree and are never set. Only the workers' files can become unwritable. A reset loses /run, and takes at least 20 seconds.
  * - A reboot kills, takes the start lock and writes its record in one step. Likewise an on request. Up to three of them overlap on a host,
  *   but none begins during an off request. Each may lose one worker. A reboot's fence reaches every connected host that is up.
  * - A start lock is taken on all peers in one step, or on none. A silent peer holds back a guest with shared disks. A peer
- *   reports an instance before it grants the lock.
+ *   reports an instance before it grants the lock. The executor that has to remove it may be away, and a look may miss a script once.
  * - Connected hosts have a start gate and an active hook. A host that is down is known to be so. After a boot, nothing starts there until
  *   the start locks of that time have expired or been renewed.
  * - libvirt holds the domain's lock during each hook and its clean-up. It serves calls in order. Its crash ends a start unless the guest's
@@ -31,6 +31,7 @@
 
 #include "../simulator/events.h"
 #include "../simulator/lock.h"
+#include "gate/lock-rule.h"
 #include "rules/start-meet.h"
 #include "rules/start-wait.h"
 
@@ -76,7 +77,6 @@ typedef enum Violation {
 /* gaps.c describes each, and has the violations that it explains. */
 typedef enum Gap {
         GAP_LATE_LAUNCH,
-        GAP_OUTLASTED_LOCK,
         GAP_FOREIGN_RELEASE,
         GAP_LATE_EDIT,
         GAP_UNSTORED,
@@ -98,7 +98,7 @@ typedef struct Call {
         uint64_t record_id; /* 0 for the administrator's */
         unsigned number; /* among the attempts of its record */
         bool is_awaited; /* by the starter */
-        bool is_automatic, is_unguarded, began_under_lock, is_under_kill;
+        bool is_automatic, is_unguarded, is_restart, is_under_kill;
         uint64_t checked_usec, expiry_usec; /* the last check of its lease */
         uint64_t began_usec;
         Gaps gaps;
@@ -157,6 +157,7 @@ typedef struct Starter {
         /* For the checks: the truths since it last forgot its facts, and when its last observation began. */
         unsigned ever, always;
         uint64_t observed_usec;
+        uint64_t looked_up_usec;
         Gaps gaps; /* for the attempt that these facts lead to */
         bool has_moved_image;
         bool is_connected;
@@ -213,8 +214,8 @@ typedef struct Host {
         Definition definition;
         bool has_autostart, has_kept_definition, was_killed, needs_activation;
         Phase phase;
-        uint64_t timer, exit_timer, locked_usec, launched_usec, edited_usec, migrated_usec, killed_usec,
-                replied_usec;
+        uint64_t timer, exit_timer, locked_usec, launched_usec, edited_usec, reverted_usec, migrated_usec,
+                killed_usec, replied_usec;
         Call call, queued;
         uint64_t blocked_until, crashed_until, leftover_until, phantom_until, exit_race_until, failing_until;
         uint64_t settled_usec; /* the worker knows that an attempt before this is futile */
@@ -235,7 +236,10 @@ typedef struct Host {
         StartProgress report;
         StartLease lease;
         bool was_noted_in_attempt; /* the last instance, while an attempt was in progress or unanswered */
-        LockFile lock;
+        LockFile lock; /* its time. A release does not change that */
+        LockStage lock_stage;
+        uint64_t look_timer, executor_away_until, lease_usec;
+        bool has_missed_script;
         uint64_t started_usec, known_started_usec[HOSTS_MAX], last_id;
         uint64_t unwritable_until; /* for the workers */
         Intent intent;
@@ -309,6 +313,9 @@ void hook_settle_standby(Host *h);
 /* peers.c */
 bool can_reach(const Host *h, const Host *peer);
 bool is_locked_by_peer(const Host *h);
+/* For the hook. */
+bool lock_refuses(Host *h);
+void lock_remove(Host *h);
 StartPeers peers_search(Host *h, uint64_t accepted_usec);
 bool peers_lock(Host *h);
 /* After peers_lock(): true if a peer has reported a later instance. */

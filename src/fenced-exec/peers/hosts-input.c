@@ -4,10 +4,8 @@
 
 #include "basic/hash.h"
 #include "basic/log.h"
-#include "gate/start-lock.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"
-#include "qemu/domain-lock.h"
 #include "state/files.h"
 
 /* In the gate's directory. Writing it makes fence-virt-nodes.path reload the executor. */
@@ -332,25 +330,13 @@ static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
         inventory_sync_request(&p->inventory, INVENTORY_DELAY_USEC);
 }
 
-static void release_start_lock(const Inventory *inventory, const LockRelease *release) {
-        CachedLocation location = {};
-        bool is_known =
-                start_lock_time(release->uuid) != 0 && inventory_find(inventory, release->uuid, &location);
-        const QemuDomain qemu = qemu_domain(location.domain.name, release->uuid);
-
-        if (is_known && qemu_waits_for_hook(&qemu, HOOKS_PREPARE))
-                start_lock_release_but_one(release->uuid, release->ended_usec);
-        else
-                start_lock_release(release->uuid, release->ended_usec);
-}
-
 static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
         LockRelease release;
 
         if (head->kind == MESSAGE_READY && !on_report(p, m))
                 return;
         if (head->kind == MESSAGE_CANCEL && message_get_release(m, &release))
-                release_start_lock(&p->hosts->dispatcher->inventory, &release);
+                granted_locks_release(p->hosts->inbound.locks, &release);
         else if (!peer_backend_receive(p->host, head, m))
                 inbound_requests_receive(&p->hosts->inbound, p->host, head, m);
 }

@@ -356,9 +356,11 @@ static void update_peer(Peer *p) {
         const HostState *h = peer_state(p);
         bool down = is_down(p);
 
-        if (down)
+        if (down) {
                 peer_declaration_stop_covered(&p->declaration, h, dispatcher->rules.policy,
                         &dispatcher->inventory, now_boottime());
+                granted_locks_revoke(p->hosts->inbound.locks, peer_node(p));
+        }
         set_warning(p, h);
         bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate == GATE_HOOK;
         peer_backend_set_state(p->host, down, fence_will_count);
@@ -395,6 +397,7 @@ void hosts_update(Hosts *hosts) {
                 hosts->report_due = true;
                 hosts_retry_files(hosts);
                 start_locks_poll(hosts->start_locks);
+                granted_locks_poll(hosts->inbound.locks);
         }
         hosts_save(hosts);
 

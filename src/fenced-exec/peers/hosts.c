@@ -120,6 +120,9 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = start_locks_new(hosts, &hosts->start_locks);
         if (r < 0)
                 return r;
+        r = granted_locks_new(dispatcher, &hosts->inbound.locks);
+        if (r < 0)
+                return r;
         r = verdicts_new(hosts, &hosts->verdicts);
         if (r < 0)
                 return r;
@@ -162,6 +165,7 @@ Hosts *hosts_free(Hosts *hosts) {
         start_locks_free(hosts->start_locks);
         verdicts_free(hosts->verdicts);
         inbound_requests_done(&hosts->inbound);
+        hosts->inbound.locks = granted_locks_free(hosts->inbound.locks);
         hosts->states.n = 0;
         hosts_remove_peers(hosts);
         if (hosts->unlisted)

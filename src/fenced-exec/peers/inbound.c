@@ -27,7 +27,7 @@ struct InboundRequest {
         PeerBackend *peer;
         PeerCall call;
         Query *query;
-        bool survey, macs; /* see TaskRequest */
+        bool survey, macs, lock_start; /* see TaskRequest */
         bool ready_due;
         NodeClaim claim; /* of a lookup */
         char target[DOMAIN_NAME_SIZE];
@@ -199,6 +199,8 @@ static void on_absence(const char *why, void *userdata) {
         InboundRequest *inbound = userdata;
 
         inbound->absence = NULL;
+        if (inbound->lock_start && !why)
+                granted_locks_note(inbound->owner->locks, inbound->target, inbound->peer->backend.node);
         send_refusal(inbound->peer, &inbound->call, why ? WORKER_FAILED : WORKER_NOT_FOUND, why ? why : "");
         inbound_free(inbound);
 }
@@ -210,6 +212,8 @@ static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
+        COPY_STRING(inbound->target, uuid[0]);
+        inbound->lock_start = request->lock_start;
         const AbsenceRequest proof = { .trace = request->trace,
                 .uuids = uuid,
                 .n_uuids = 1,

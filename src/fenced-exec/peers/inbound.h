@@ -4,6 +4,7 @@
 /* Serves the queries and forwarded fence requests of peers. The peer has authenticated the requester; this host
  * authorizes the request again by its own policy. */
 
+#include "peers/granted-locks.h"
 #include "peers/peer-backend.h"
 #include "request/pipeline.h"
 
@@ -15,6 +16,7 @@ typedef struct InboundRequest InboundRequest;
 
 typedef struct InboundRequests {
         Dispatcher *dispatcher;
+        GrantedLocks *locks;
         uint64_t incarnation; /* of this executor: see MessageHeader */
         LIST_HEAD(, InboundRequest) list;
         size_t n;

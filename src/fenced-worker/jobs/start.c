@@ -189,7 +189,7 @@ StartEnd start_and_wait(
                 record->run = (DomainInstance){ .started_usec = now_boottime() };
         intent_save(intent);
         if (held->permit != PERMIT_NONE)
-                start_lock_release(
+                start_lock_remove(
                         intent->uuid, UINT64_MAX); /* left by another host's failed attempt to start it */
         if (!has_starter(libvirt))
                 end = start_directly(libvirt, job, intent, *held,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "gate/start-lock.h"
+#include "gate/lock-rule.h"
 #include "state/files.h"
 
 #include <fcntl.h>
@@ -10,9 +11,7 @@
 #include <sys/stat.h>
 
 enum { LOCK_NAME_SIZE = 64, NUMBER_SIZE = 32 };
-
-/* The time in the file of a lock that was released but for one start. */
-#define BUT_ONE_USEC 1
+enum { LONG_AGO_USEC = 1 };
 
 static const char *lock_name(const char *uuid, char ret[static LOCK_NAME_SIZE]) {
         (void) snprintf(ret, LOCK_NAME_SIZE, "%.36s" START_LOCK_SUFFIX, uuid);
@@ -41,57 +40,51 @@ uint64_t start_lock_time(const char *uuid) {
         struct stat st;
 
         if (state_read_bytes(DIR_INTENTS, lock_name(uuid, name), text, sizeof(text) - 1) > 0)
-                return strtoull(text, NULL, 10);
+                return strtoull(text, NULL, 10) ?: LONG_AGO_USEC;
         if (state_stat(DIR_INTENTS, name, &st) < 0)
                 return 0;
         int64_t age_usec = (int64_t) (clock_usec(CLOCK_REALTIME) - timespec_usec(&st.st_mtim));
         return llabs(age_usec) < (int64_t) START_LOCK_USEC
                        ? now_boottime() - (uint64_t) (age_usec > 0 ? age_usec : 0)
-                       : 0;
+                       : LONG_AGO_USEC;
+}
+
+static bool is_unexpired(uint64_t taken_usec) {
+        return taken_usec != 0 && now_boottime() - taken_usec < START_LOCK_USEC;
 }
 
 bool start_lock_is_held(const char *uuid) {
-        uint64_t taken_usec = start_lock_time(uuid);
-
-        return taken_usec > BUT_ONE_USEC && now_boottime() - taken_usec < START_LOCK_USEC;
+        return is_unexpired(start_lock_time(uuid));
 }
 
-void start_lock_release(const char *uuid, uint64_t until_usec) {
+void start_lock_remove(const char *uuid, uint64_t until_usec) {
         char name[LOCK_NAME_SIZE];
 
         if (start_lock_time(uuid) <= until_usec)
                 (void) state_remove(DIR_INTENTS, lock_name(uuid, name));
 }
 
-void start_lock_release_but_one(const char *uuid, uint64_t until_usec) {
+bool start_lock_refuses_start(const char *uuid) {
         uint64_t taken_usec = start_lock_time(uuid);
+        LockStage stage = taken_usec == 0 ? LOCK_GONE : is_unexpired(taken_usec) ? LOCK_HELD : LOCK_ENDED;
 
-        if (taken_usec != 0 && taken_usec <= until_usec)
-                (void) write_lock(uuid, BUT_ONE_USEC);
-}
-
-bool start_lock_refuses_start(const char *uuid, uint64_t daemon_usec) {
-        char name[LOCK_NAME_SIZE];
-
-        if (start_lock_is_held(uuid))
-                return true;
-        if (start_lock_time(uuid) != BUT_ONE_USEC)
-                return false;
-        /* A start cannot outlast the daemon that has taken it. */
-        bool is_that_start = state_time(DIR_INTENTS, lock_name(uuid, name)) >= daemon_usec;
-        start_lock_release(uuid, BUT_ONE_USEC);
-        return is_that_start;
-}
-
-bool start_lock_is_in_use(const char *uuid) {
-        return start_lock_is_held(uuid) || start_lock_time(uuid) == BUT_ONE_USEC;
+        if (stage == LOCK_ENDED)
+                start_lock_remove(uuid, taken_usec);
+        return lock_refuses_start(stage, start_lease_read(DIR_LEASES, uuid).is_held);
 }
 
 void start_lock_restore(const char *uuid, uint64_t usec) {
-        if (usec == 0 || (usec != BUT_ONE_USEC && now_boottime() - usec >= START_LOCK_USEC))
-                start_lock_release(uuid, UINT64_MAX);
+        if (usec == 0)
+                start_lock_remove(uuid, UINT64_MAX);
         else
                 (void) write_lock(uuid, usec);
+}
+
+bool start_lock_parse_name(const char *name, char ret_uuid[static WIRE_UUID_SIZE + 1]) {
+        if (strlen(name) <= WIRE_UUID_SIZE || !streq(name + WIRE_UUID_SIZE, START_LOCK_SUFFIX))
+                return false;
+        (void) snprintf(ret_uuid, WIRE_UUID_SIZE + 1, "%.*s", (int) WIRE_UUID_SIZE, name);
+        return wire_is_uuid(ret_uuid);
 }
 
 int start_lease_begin(StateDir dir, const char *uuid, uint64_t expiry_usec) {

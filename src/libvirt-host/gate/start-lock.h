@@ -2,9 +2,12 @@
 #pragma once
 
 /* The start lock. Before a host starts a domain that other hosts could start too, each of them creates a lock file, and libvirt's hook
- * refuses to start the domain there. The starting host renews the lock until the start has ended, and then releases it. Times are
- * CLOCK_BOOTTIME. */
+ * refuses to start the domain there. The starting host renews the lock until the start has ended, and then releases it.
+ *
+ * The site's scripts run before the hook, so a start that began under the lock can reach the hook at any later time. The file therefore
+ * outlasts the lock, until the executor has seen libvirt without such a script (peers/granted-locks.h). Times are CLOCK_BOOTTIME. */
 
+#include "protocol/wire.h"
 #include "state/directories.h"
 
 #define START_LOCK_SUFFIX ".claimed" /* appended to the UUID, in INTENT_LOG_DIR */
@@ -14,19 +17,17 @@
 /* Returns 0 or a negative errno. */
 int start_lock_take(const char *uuid);
 bool start_lock_is_held(const char *uuid);
-/* When it was taken, or 0. */
+/* When it was taken, or 0 if it has no file. */
 uint64_t start_lock_time(const char *uuid);
 /* After a failed attempt. usec: start_lock_time() before that; a start may still rely on that lock. */
 void start_lock_restore(const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
-void start_lock_release(const char *uuid, uint64_t until_usec);
-/* The same while a start on this host waits in the site's scripts, which run before the hook. That start has begun under the lock, so the
- * hook still refuses it, however late. */
-void start_lock_release_but_one(const char *uuid, uint64_t until_usec);
-/* True if the hook is to refuse the start that it is preparing. daemon_usec: when libvirt's daemon was started (CLOCK_REALTIME). */
-bool start_lock_refuses_start(const char *uuid, uint64_t daemon_usec);
-/* True if the lock's file must stay. */
-bool start_lock_is_in_use(const char *uuid);
+void start_lock_remove(const char *uuid, uint64_t until_usec);
+/* True if the hook is to refuse the start that it is preparing. A lock that has expired refuses only one start, and none that fenced-gate
+ * makes, since that has asked the other hosts. */
+bool start_lock_refuses_start(const char *uuid);
+/* True if this file of DIR_INTENTS is a lock. */
+bool start_lock_parse_name(const char *name, char ret_uuid[static WIRE_UUID_SIZE + 1]);
 
 /* fenced-gate has a lease while libvirt executes its start: a file with the expiry of the lock, or of the time that a single host has. The hook
  * recognizes the start by it, and refuses one that has expired. The executor's file in DIR_RENEWALS has the expiry of the last renewal.

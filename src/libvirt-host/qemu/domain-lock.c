@@ -48,10 +48,10 @@ static bool is_hook(const char *arguments, size_t size, const char *name, HookOp
                 HookOperations group;
                 const char *operation, *suboperation;
         } hooks[] = {
-                { HOOKS_AROUND_PREPARE, "migrate", "begin" },
-                { HOOKS_AROUND_PREPARE, "restore", "begin" },
-                { HOOKS_PREPARE, "prepare", "begin" },
-                { HOOKS_AROUND_PREPARE, "start", "begin" },
+                { HOOKS_BEFORE_START, "migrate", "begin" },
+                { HOOKS_BEFORE_START, "restore", "begin" },
+                { HOOKS_BEFORE_START, "prepare", "begin" },
+                { HOOKS_BEFORE_START, "start", "begin" },
                 { HOOKS_AFTER_START, "started", "begin" },
                 { HOOKS_AFTER_STOP, "stopped", "end" },
                 { HOOKS_AFTER_STOP, "release", "end" },
@@ -86,10 +86,17 @@ static bool may_be_hook(const ProcessStat *stat, const HookSearch *search) {
                stat->started_usec >= search->after_usec && stat->started_usec <= search->until_usec;
 }
 
+static ssize_t read_arguments(DIR *proc, pid_t pid, char ret[static PATH_MAX]) {
+        char path[sizeof("/cmdline") + 16];
+
+        (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
+        return read_file(dirfd(proc), path, 0, ret, PATH_MAX);
+}
+
 /* Returns the PID of such a hook, 0 if there is none, or a negative errno. */
 static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
         _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
-        char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
+        char arguments[PATH_MAX];
         ProcessStat stat;
         pid_t pid = 0;
         int r = -ENOENT;
@@ -97,8 +104,7 @@ static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
         while (dir && (r = process_next(dir, &pid)) > 0) {
                 if (process_stat(dirfd(dir), pid, &stat) >= 0 && !may_be_hook(&stat, search))
                         continue;
-                (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-                ssize_t n = read_file(dirfd(dir), path, 0, arguments, sizeof(arguments));
+                ssize_t n = read_arguments(dir, pid, arguments);
                 if (n > 0 && is_hook(arguments, (size_t) n, qemu->name, search->operations) &&
                         memmem(arguments, (size_t) n, search->path, strlen(search->path)))
                         return pid;
@@ -109,6 +115,31 @@ static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
 /* libvirt waits only for its own child. That may have executed another program. */
 bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations) {
         return find_hook(qemu, &(HookSearch){ operations, qemu_daemon_pid(), 0, UINT64_MAX, "" }) != 0;
+}
+
+static bool is_other_hook(const char *arguments, size_t size, const char *name) {
+        return is_hook(arguments, size, "", HOOKS_ALL) &&
+               !is_hook(arguments, size, name, HOOKS_BEFORE_START);
+}
+
+/* QEMU and its helpers are no children of the daemon. A script that has exited counts until libvirt has gone on. */
+bool qemu_may_prepare_start(const QemuDomain *qemu) {
+        _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
+        pid_t daemon = qemu_daemon_pid(), pid = 0;
+        char arguments[PATH_MAX];
+        ProcessStat stat;
+        int r = -ENOENT;
+
+        if (daemon == 0)
+                return false;
+        while (dir && (r = process_next(dir, &pid)) > 0) {
+                if (process_stat(dirfd(dir), pid, &stat) < 0 || stat.parent != daemon)
+                        continue;
+                ssize_t n = read_arguments(dir, pid, arguments);
+                if (n <= 0 || !is_other_hook(arguments, (size_t) n, qemu->name))
+                        return true;
+        }
+        return r < 0;
 }
 
 /* The parent does not tell such a hook from a job of an earlier one, so only the script itself counts. */

@@ -13,17 +13,19 @@ bool qemu_has_left_files(const char *name);
 bool qemu_cleanup_is_pending(const char *name);
 
 typedef enum HookOperations {
-        HOOKS_AROUND_PREPARE = 1 << 0, /* "migrate" and "restore" before it, "start" after it */
+        HOOKS_BEFORE_START = 1 << 0, /* "migrate", "restore", "prepare" and "start" */
         HOOKS_AFTER_STOP = 1 << 1,
         HOOKS_AFTER_START = 1 << 2,
-        HOOKS_PREPARE = 1 << 3,
-        HOOKS_BEFORE_START = HOOKS_PREPARE | HOOKS_AROUND_PREPARE,
         HOOKS_WITHOUT_QEMU = HOOKS_BEFORE_START | HOOKS_AFTER_STOP,
         HOOKS_ALL = HOOKS_WITHOUT_QEMU | HOOKS_AFTER_START,
 } HookOperations;
 
 /* True if libvirt may be waiting for such a hook script of the domain. Without a name: of any. */
 bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
+
+/* False only if libvirt waits for no script that could precede a start of the domain. A script that ends in "exec" loses its arguments, so
+ * every child of the daemon counts unless those show that it is another hook. */
+bool qemu_may_prepare_start(const QemuDomain *qemu);
 
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);

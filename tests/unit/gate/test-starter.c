@@ -104,7 +104,7 @@ Test(starter, an_off_during_a_hook_of_the_site_stops_the_attempt) {
 
 static void release_lock(void) {
         cr_expect_eq(libvirt.n_attempts, 0);
-        start_lock_release(WEB_UUID, UINT64_MAX);
+        start_lock_remove(WEB_UUID, UINT64_MAX);
 }
 
 Test(starter, the_lock_of_a_peer_delays_the_start) {

@@ -179,7 +179,7 @@ static void expect_restart(void) {
         cr_assert(unlink(CLUSTER_ENABLED_PATH) == 0 && unlink(LIBVIRT_STATUS_DIR "/web.xml") == 0);
         (void) unlink(LIBVIRT_SAVE_DIR "/web.save");
         cr_assert_eq(held_remove(WEB_UUID), 0);
-        start_lock_release(WEB_UUID, UINT64_MAX);
+        start_lock_remove(WEB_UUID, UINT64_MAX);
         cr_assert_eq(held_add(&held), 0);
         gate_start_held();
         cr_expect(held_has_instance_since(WEB_UUID, "web", held.id));

@@ -110,33 +110,34 @@ Test(gate, a_lease_lasts_as_long_as_its_starter_or_else_for_one_start, .init = s
         cr_expect_not(start_lease_read(DIR_LEASES, UUID).exists);
 }
 
-Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = set_up, .fini = scratch_tear_down) {
+Test(gate, a_removal_keeps_the_lock_of_a_later_start, .init = set_up, .fini = scratch_tear_down) {
         uint64_t before_usec = now_boottime() - 1;
 
         cr_assert_eq(start_lock_take(UUID), 0);
-        start_lock_release(UUID, before_usec);
+        start_lock_remove(UUID, before_usec);
         cr_expect(start_lock_is_held(UUID));
-        start_lock_release(UUID, now_boottime());
+        start_lock_remove(UUID, now_boottime());
         cr_expect_not(start_lock_is_held(UUID));
 }
 
-Test(gate, a_start_that_has_begun_under_the_lock_is_refused_after_its_release, .init = set_up,
+Test(gate, a_lock_that_has_expired_refuses_one_start_unless_that_is_ours, .init = set_up,
         .fini = scratch_tear_down) {
-        start_lock_release_but_one(UUID, UINT64_MAX);
-        cr_expect_not(start_lock_refuses_start(UUID, 0), "there was no lock");
+        uint64_t expired_usec = now_boottime() - START_LOCK_USEC;
 
+        cr_expect_not(start_lock_refuses_start(UUID), "there was no lock");
         cr_assert_eq(start_lock_take(UUID), 0);
-        start_lock_release_but_one(UUID, UINT64_MAX);
+        cr_expect(start_lock_refuses_start(UUID) && start_lock_refuses_start(UUID));
+
+        start_lock_restore(UUID, expired_usec);
         cr_expect_not(start_lock_is_held(UUID));
-        uint64_t usec = start_lock_time(UUID);
-        cr_assert_eq(start_lock_take(UUID), 0);
-        start_lock_restore(UUID, usec);
-        cr_expect(start_lock_refuses_start(UUID, 0), "also after a failed attempt to lock it again");
-        cr_expect_not(start_lock_refuses_start(UUID, 0), "the next start");
+        cr_expect(start_lock_refuses_start(UUID));
+        cr_expect_not(start_lock_refuses_start(UUID), "the next start");
 
-        cr_assert_eq(start_lock_take(UUID), 0);
-        start_lock_release_but_one(UUID, UINT64_MAX);
-        cr_expect_not(start_lock_refuses_start(UUID, UINT64_MAX), "a start by the next daemon");
+        start_lock_restore(UUID, expired_usec);
+        _cleanup_close_ int lease = start_lease_begin(DIR_LEASES, UUID, 0);
+        cr_assert_geq(lease, 0);
+        cr_expect_not(start_lock_refuses_start(UUID));
+        cr_expect_eq(start_lock_time(UUID), 0);
 }
 
 Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = set_up, .fini = scratch_tear_down) {

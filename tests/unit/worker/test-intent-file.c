@@ -246,7 +246,7 @@ Test(intent_file, a_start_lock_expires) {
         f = open_file(WEB1);
         cr_expect_eq(start_lock_take(f.uuid), 0, "a new one");
         cr_expect(start_lock_is_held(WEB1));
-        start_lock_release(f.uuid, UINT64_MAX);
+        start_lock_remove(f.uuid, UINT64_MAX);
         cr_expect_not(start_lock_is_held(WEB1));
         intent_close(&f);
 }
