@@ -511,9 +511,12 @@ that host answers or is down. If only one host has the domain and its disks, tha
 ## Images on a shared file system
 
 libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. The reply to a
-fence can come before that; see QUIET DOMAINS in *fenced-change*(8). If the guest has been started on another host by then, that
-instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
-reference count that another host has stored there.
+fence can come before that; see QUIET DOMAINS in *fenced-change*(8). An instance on another host could then no longer open the image, and NFS
+would refuse its writes. Extended attributes do not help: libvirt disregards the reference count that another host has stored there.
+
+So if the clean-up takes longer than half a second, connected hosts refuse to start the guest until it has ended. Repair or restart libvirt on the guest's old
+host, or have that host count as down. If the clean-up waits for storage that is away, and the guest must run elsewhere meanwhile, switch that host off.
+Hosts that are not connected have no such protection. Nor has an image on a local file system that the old host exports.
 
 With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing
 files, and no start has to wait; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members

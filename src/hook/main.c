@@ -14,6 +14,7 @@
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "qemu/hook-state.h"
+#include "qemu/relabel.h"
 #include "state/files.h"
 #include "writes/disk-record.h"
 #include "writes/disk-search.h"
@@ -180,8 +181,10 @@ static void update_disks(const char *name, const char *uuid, const HookPhase *ph
         const QemuDomain qemu = qemu_domain(name, uuid);
         bool has_stopped = streq(phase->operation, "stopped");
 
-        if (phase->units & UNITS_STOP)
+        if (phase->units & UNITS_STOP) {
                 disk_record_forget_final(&qemu);
+                (void) relabel_note(uuid, false);
+        }
         if (!has_stopped && !streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
                 return;
         int r = disk_search("", &qemu, SEARCH_INSTANCE);

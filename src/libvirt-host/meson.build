@@ -22,7 +22,8 @@ libvirt_host_dep = declare_dependency(include_directories: libvirt_host_inc, dep
 
 domain_files_dep = declare_dependency(dependencies: [libvirt_host_dep, xml_dep], link_with: static_library('domain-files',
         'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
-        'qemu/labels-xml.c', 'qemu/pid-file.c', 'qemu/quiet.c', 'qemu/stop-rule.c', dependencies: [libvirt_host_dep, xml_dep]))
+        'qemu/labels-xml.c', 'qemu/pid-file.c', 'qemu/quiet.c', 'qemu/relabel.c', 'qemu/stop-rule.c',
+        dependencies: [libvirt_host_dep, xml_dep]))
 
 disks_dep = declare_dependency(dependencies: [libvirt_host_dep, systemd_client_dep, xml_dep], link_with: static_library('disks',
         'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mount-units.c', 'disks/mounts.c', 'disks/own-networks.c',

@@ -8,7 +8,7 @@
 #include "basic/xml.h"
 #include "doctor/sources.h"
 #include "qemu/domain-files.h"
-#include "qemu/qemu-conf.h"
+#include "qemu/relabel.h"
 #include "util/libvirt-file.h"
 #include "util/waiting.h"
 
@@ -52,14 +52,6 @@ static char *find_file(const xmlNode *source) {
         if (!libvirt_file_find_volume(source, &volume) || !volume.is_file)
                 return NULL;
         return must(strdup(volume.path));
-}
-
-xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain) {
-        return xml_select(xmlDocGetRootElement(domain),
-                "(/domain|/domstatus/domain)[not(seclabel[@model='dac' and (@type='none' or @relabel='no')])]"
-                "/devices/disk[(@type='file' or @type='volume') and not(readonly or shareable or transient)]"
-                "/source[(@file or @volume) and not(@fdgroup or seclabel[@model='dac' and @relabel='no'])]",
-                "");
 }
 
 char *source_sed_script(const xmlNode *source) {
@@ -237,12 +229,11 @@ static void keep_shared(Gathering *g, const Images *images, CostlyFacts *costly)
 
 void gather_images(Gathering *g, CostlyFacts *costly) {
         _cleanup_(images_done) Images images = {};
-        _cleanup_free_ char *conf = NULL;
         const HostFacts *f = &g->facts;
 
         if (!costly->libvirt || !may_start_elsewhere(f))
                 return;
-        if (qemu_conf_read(&conf) >= 0 && qemu_conf_number(conf, "dynamic_ownership", 1) == 0)
+        if (!libvirt_restores_owners())
                 return;
         for (size_t i = 0; i < f->n_members; i++) {
                 const MemberFacts *member = &f->members[i];

@@ -24,7 +24,5 @@ void power_checks_done(PowerChecks *checks);
 
 /* images.c, for tests */
 
-/* The <source> of each image whose owner libvirt resets when the domain stops. domain: a definition or a status file, or NULL. */
-xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
 /* A script for sed(1) that adds the <seclabel> to this element in the output of virsh dumpxml. NULL if that is not safe. */
 char *source_sed_script(const xmlNode *source);

@@ -341,11 +341,13 @@ StartPermission *start_permission_free(StartPermission *p);
 
 /* start-locks.c */
 
-/* Renews the start locks of this host's starts while they last, and releases them afterwards. */
+/* Renews the start locks of this host's starts and late clean-ups while they last, and releases them afterwards. */
 int start_locks_new(Hosts *hosts, StartLocks **ret);
 /* Accepts NULL, returns NULL. */
 StartLocks *start_locks_free(StartLocks *locks);
-/* Looks for starts, in case an event was missed. */
+/* The domain is about to be killed here. */
+void start_locks_expect_cleanup(StartLocks *locks, const char *uuid);
+/* Looks for starts and clean-ups, in case an event was missed. */
 void start_locks_poll(StartLocks *locks);
 
 /* verdicts.c */

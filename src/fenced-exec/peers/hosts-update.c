@@ -86,6 +86,7 @@ void hosts_record_kill(const FenceRequest *request, void *userdata) {
         Hosts *hosts = userdata;
         const LockSet namesakes = inventory_lock_set(&hosts->dispatcher->inventory, request);
 
+        start_locks_expect_cleanup(hosts->start_locks, request->uuid);
         /* It only sets an image aside, and an absence proof follows. A record would also cancel the restart that a reboot has left. */
         if (request->action == ACTION_OFF && request->exclusive)
                 return;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Makes a start lock last as long as its start (start-lock.h). The leases of fenced-gate say what is being started, so
- * this also continues after a restart of the executor. A renewal is a new lock. */
+/* Makes a start lock last as long as its start (start-lock.h), or until libvirt has cleaned up after a fenced guest whose shared image it
+ * takes away then (relabel.h). The files of fenced-gate and of the workers say what needs a lock, so this also continues after a restart of
+ * the executor. A renewal is a new lock. */
 
 #include "backends/absence.h"
 #include "basic/file-io.h"
@@ -9,7 +10,10 @@
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "peers/hosts-private.h"
+#include "qemu/domain-lock.h"
+#include "qemu/relabel.h"
 #include "state/files.h"
+#include "worker/intent-log.h"
 
 #include <sys/inotify.h>
 
@@ -18,11 +22,28 @@
 #define ATTEMPT_USEC (3 * USEC_PER_SEC)
 #define TICK_USEC    (500 * USEC_PER_MSEC)
 
+/* An ordinary clean-up has ended by then, and a start on another host may follow it at once. */
+#define OVERDUE_USEC (500 * USEC_PER_MSEC)
+/* How long and how often the end of a kill is looked for. */
+#define KILL_USEC         (30 * USEC_PER_SEC)
+#define CLEANUP_TICK_USEC (25 * USEC_PER_MSEC)
+
+typedef enum Cleanup {
+        CLEANUP_NONE = 0,
+        CLEANUP_EXPECTED,
+        CLEANUP_OVERDUE, /* it needs the lock */
+} Cleanup;
+
+/* Times are CLOCK_BOOTTIME. */
 typedef struct Start {
         StartLocks *locks;
         FenceRequest request; /* only the name and the UUID */
+        Cleanup cleanup;
+        uint64_t kill_usec; /* when the last one was granted, or 0 */
+        bool is_locking; /* it has needed the lock, and has yet to release it */
         Absence *renewal;
-        uint64_t renewal_usec; /* when that began (CLOCK_BOOTTIME) */
+        uint64_t renewal_usec; /* when the last one began */
+        uint64_t expiry_usec; /* of the last one that has succeeded */
         bool has_warned;
         LIST_ENTRY(Start) entry;
 } Start;
@@ -39,21 +60,21 @@ static void start_free(Start *start) {
         free(start);
 }
 
-/* Another host may have run the domain since, so an expired lease stays so. */
-static bool is_renewable(const Start *start) {
-        return now_boottime() < start_lease_read(DIR_LEASES, start->request.uuid).expiry_usec;
-}
-
+/* Another host may have run the domain since, so an expired lease stays so. Its lock is still renewed, since the hook may have admitted the
+ * start before. */
 static void on_renewed(const char *why, void *userdata) {
         Start *start = userdata;
 
         start->renewal = NULL;
-        if (!is_renewable(start))
+        if (why) {
+                if (!TAKE(start->has_warned, true))
+                        log_warning(
+                                "Failed to renew the start lock of domain %s: %s", start->request.name, why);
                 return;
-        if (!why)
-                start_lease_renew(start->request.uuid, start->renewal_usec + START_LOCK_USEC);
-        else if (!TAKE(start->has_warned, true))
-                log_warning("Failed to renew the start lock of domain %s: %s", start->request.name, why);
+        }
+        start->expiry_usec = start->renewal_usec + START_LOCK_USEC;
+        if (now_boottime() < start_lease_read(DIR_LEASES, start->request.uuid).expiry_usec)
+                start_lease_renew(start->request.uuid, start->expiry_usec);
 }
 
 /* The same hosts as for a held start. */
@@ -97,10 +118,12 @@ static bool is_lock_needed(const char *uuid) {
         return held.permit == PERMIT_LOCK && (progress.id != held.id || progress.n_attempts == 0);
 }
 
-static void release(const Start *start) {
+static void release(Start *start) {
         const Hosts *hosts = start->locks->hosts;
         const LockSet set = inventory_lock_set(&hosts->dispatcher->inventory, &start->request);
 
+        start->is_locking = false;
+        start->expiry_usec = 0;
         start_lease_renew(start->request.uuid, 0);
         if (is_lock_needed(start->request.uuid))
                 return;
@@ -109,54 +132,104 @@ static void release(const Start *start) {
                         peer_write_release(hosts->peers[i]->host, set.uuids[k]);
 }
 
-static void update_start(Start *start) {
-        const StartLease lease = start_lease_read(DIR_LEASES, start->request.uuid);
+static Cleanup find_cleanup(Start *start) {
+        const char *uuid = start->request.uuid;
+        IntentRecord last;
 
-        if (!lease.exists)
-                release(start);
-        /* libvirt may still be working for a starter that has died, so that lock is left to expire. */
-        if (!lease.is_held)
-                start_free(start);
-        else if (!start->renewal && is_renewable(start) &&
-                 lease.expiry_usec + RENEW_USEC <= now_boottime() + START_LOCK_USEC)
-                renew(start);
+        if (!relabel_is_noted(uuid))
+                return CLEANUP_NONE;
+        /* The intent file does not last as long as libvirt can hang. */
+        if (start->cleanup == CLEANUP_OVERDUE)
+                return qemu_cleanup_is_pending(start->request.name) ? CLEANUP_OVERDUE : CLEANUP_NONE;
+        intent_log_peek(uuid, &last);
+        if (last.dead_usec <= start->kill_usec)
+                return start->kill_usec != 0 && now_boottime() < start->kill_usec + KILL_USEC
+                               ? CLEANUP_EXPECTED
+                               : CLEANUP_NONE;
+        COPY_STRING(start->request.name, last.request.name);
+        if (!qemu_cleanup_is_pending(last.request.name) || held_has_instance_since(uuid, "", last.dead_usec))
+                return CLEANUP_NONE;
+        bool was_silent = streq(last.proof, PROOF_SIGNAL_NAME);
+        return was_silent || now_boottime() >= last.dead_usec + OVERDUE_USEC ? CLEANUP_OVERDUE
+                                                                             : CLEANUP_EXPECTED;
 }
 
-static void add_start(StartLocks *locks, const char *uuid) {
+static bool is_renewal_due(const Start *start, const StartLease *lease) {
+        uint64_t now_usec = now_boottime(), expiry_usec = lease->expiry_usec > start->expiry_usec
+                                                                  ? lease->expiry_usec
+                                                                  : start->expiry_usec;
+
+        return !start->renewal && now_usec >= start->renewal_usec + TICK_USEC &&
+               expiry_usec + RENEW_USEC <= now_usec + START_LOCK_USEC;
+}
+
+/* libvirt may still be working for a starter that has died, and a daemon that has just started has yet to find the dead instance. Those locks
+ * are left to expire. */
+static void update_start(Start *start) {
+        const StartLease lease = start_lease_read(DIR_LEASES, start->request.uuid);
+        bool was_overdue = start->cleanup == CLEANUP_OVERDUE;
+
+        start->cleanup = find_cleanup(start);
+        if ((lease.is_held && lease.expiry_usec != 0) || start->cleanup == CLEANUP_OVERDUE) {
+                start->is_locking = true;
+                if (is_renewal_due(start, &lease))
+                        renew(start);
+                return;
+        }
+        start->renewal = absence_free(start->renewal);
+        if (start->is_locking && !lease.exists && !(was_overdue && qemu_has_left_files(start->request.name)))
+                release(start);
+        start->is_locking = false;
+        if (start->cleanup == CLEANUP_NONE)
+                start_free(start);
+}
+
+/* NULL without memory; the next poll tries again. */
+static Start *add_start(StartLocks *locks, const char *uuid) {
         CachedLocation known = {};
         Start *start;
 
         LIST_FOREACH(start, &locks->starts, entry)
                 if (streq(start->request.uuid, uuid))
-                        return;
+                        return start;
         start = calloc(1, sizeof(*start));
         if (!start)
-                return;
+                return NULL;
         *start = (Start){ locks };
         (void) inventory_find(&locks->hosts->dispatcher->inventory, uuid, &known);
         COPY_STRING(start->request.uuid, uuid);
         COPY_STRING(start->request.name, known.domain.name[0] ? known.domain.name : uuid);
         LIST_INSERT_HEAD(&locks->starts, start, entry);
+        return start;
 }
 
 static void find_starts(StartLocks *locks) {
         _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
 
-        for (const char *uuid; (uuid = state_next(&leases));)
-                if (start_lease_read(DIR_LEASES, uuid).expiry_usec != 0)
-                        add_start(locks, uuid);
+        for (const char *uuid; (uuid = state_next(&leases));) {
+                Start *start =
+                        start_lease_read(DIR_LEASES, uuid).expiry_usec != 0 ? add_start(locks, uuid) : NULL;
+
+                if (start)
+                        start->is_locking = true;
+        }
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         StartLocks *locks = userdata;
+        uint64_t tick_usec = TICK_USEC;
+        const Start *left;
 
         find_starts(locks);
         for (Start *start = LIST_FIRST(&locks->starts), *next; start; start = next) {
                 next = LIST_NEXT(start, entry);
                 update_start(start);
         }
+        LIST_FOREACH(left, &locks->starts, entry)
+                if (left->cleanup != CLEANUP_NONE)
+                        tick_usec = CLEANUP_TICK_USEC;
         if (!LIST_EMPTY(&locks->starts))
-                event_arm(locks->timer, now_monotonic() + TICK_USEC);
+                event_arm(locks->timer, now_monotonic() + tick_usec);
         return 0;
 }
 
@@ -174,7 +247,23 @@ static void watch_leases(StartLocks *locks) {
                                      ": %m. The lock of a slow start will be renewed late.");
 }
 
+void start_locks_expect_cleanup(StartLocks *locks, const char *uuid) {
+        Start *start = relabel_is_noted(uuid) ? add_start(locks, uuid) : NULL;
+
+        if (!start)
+                return;
+        /* A kill of a domain that is dead already ends nothing. */
+        if (!qemu_has_left_files(start->request.name))
+                start->kill_usec = now_boottime();
+        event_arm(locks->timer, 0);
+}
+
 void start_locks_poll(StartLocks *locks) {
+        _cleanup_listing_ StateListing intents = state_list(DIR_INTENTS);
+
+        for (const char *uuid; (uuid = state_next(&intents));)
+                if (relabel_is_noted(uuid))
+                        (void) add_start(locks, uuid);
         event_arm(locks->timer, 0);
 }
 

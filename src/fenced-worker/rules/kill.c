@@ -162,7 +162,8 @@ WorkerMigration kill_migration(const KillProgress *progress, uint64_t age_usec) 
 }
 
 const char *proof_to_string(Proof proof) {
-        static const char *const names[_PROOF_MAX] = { "", "pidfd", "signal", "state", "no-process" };
+        static const char *const names[_PROOF_MAX] = { "", "pidfd", PROOF_SIGNAL_NAME, "state",
+                "no-process" };
 
         assert(proof < _PROOF_MAX);
         return names[proof];

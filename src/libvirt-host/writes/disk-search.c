@@ -10,6 +10,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/halted.h"
 #include "qemu/procfs.h"
+#include "qemu/relabel.h"
 #include "storage/boot-device.h"
 #include "storage/search.h"
 #include "writes/disk-record.h"
@@ -40,6 +41,7 @@ typedef struct DiskSearch {
         const xmlNode *boot_device;
         RecordedDisk disk; /* the one that is being examined */
         bool is_shareable, is_own_boot_image;
+        bool is_shared_image; /* it is a file that other hosts can reach */
         int error; /* the first */
 } DiskSearch;
 
@@ -124,6 +126,7 @@ static void add_path(DiskSearch *search, const char *path) {
                 return;
         }
         search->disk.device = mount_device(mount);
+        search->is_shared_image = !mount_is_single_host(mount);
         search->disk.traits.is_leased =
                 search->is_own_boot_image && has_leased_locks(&search->storage, mount);
         add_disk(search, medium_of(mount), mount_is_single_host(mount), file.path);
@@ -280,6 +283,7 @@ static void add_source(DiskSearch *search, const xmlNode *source) {
 
         search->disk.key.source = hash_source(source);
         search->disk.key.part = 0;
+        search->is_shared_image = false;
         COPY_STRING(search->disk.target, target[0] ? target : "hostdev");
         search->is_shareable = xml_child(device, "shareable");
         search->is_own_boot_image = source->parent == search->boot_device && !search->is_shareable;
@@ -366,6 +370,16 @@ static int forget_if_detached(const QemuDomain *qemu, const RecordedDisk *disk, 
         return 0;
 }
 
+static bool is_restored(const xmlNode *source) {
+        _cleanup_nodes_ xmlXPathObjectPtr restored = domain_restored_sources(source->doc);
+        const xmlNode *other;
+
+        for (int i = 0; (other = xml_item(restored, i)); i++)
+                if (other == source)
+                        return true;
+        return false;
+}
+
 static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid, xmlNodePtr domain) {
         _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain, WRITTEN_SOURCES, "");
         DiskSearch search = { qemu, .has_async_teardown = xml_first(domain, ASYNC_TEARDOWN, ""),
@@ -377,8 +391,13 @@ static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid
                 return r;
         take_user(qemu, &search.disk, domain);
         search.may_halt = qemu_pid > 0 && has_image_on_file_server(&search, domain);
-        for (int i = 0; (source = xml_item(sources, i)); i++)
+        bool is_relabelled = false;
+        for (int i = 0; (source = xml_item(sources, i)); i++) {
                 add_source(&search, source);
+                is_relabelled = is_relabelled || (search.is_shared_image && is_restored(source));
+        }
+        if (qemu_pid > 0)
+                (void) relabel_note(qemu->uuid, is_relabelled && libvirt_restores_owners());
         if (passed && search.may_halt)
                 add_passed_device(&search, passed);
         search_end(&search.storage);

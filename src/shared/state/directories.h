@@ -91,6 +91,7 @@ typedef enum StateDir {
         DIR_PERSISTENT, /* the live definitions of persistent domains */
         DIR_HELPERS, /* qemu/helper-record.h and writes/disk-record.h */
         DIR_MAY_HALT, /* qemu/halted.h */
+        DIR_RELABELLED,
 
         DIR_PREPARED, /* the results of fenced-exec --prepare, such as the executor's copy of corosync's key */
         DIR_ROOT_ACCEPTED, /* the last valid copies of channels.conf and of the files with passwords, and POWER_PAUSE_NAME */

@@ -31,6 +31,9 @@ typedef struct StoredProgress {
         uint8_t stage, doubt, origin;
 } StoredProgress;
 
+/* The proof of a kill that libvirt has not answered. */
+#define PROOF_SIGNAL_NAME "signal"
+
 typedef struct IntentRecord {
         char version[16];
         char uri[256]; /* of the hypervisor */

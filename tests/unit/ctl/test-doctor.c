@@ -2,6 +2,7 @@
 
 #include "doctor/doctor.h"
 #include "qemu/qemu-conf.h"
+#include "qemu/relabel.h"
 
 #include <criterion/criterion.h>
 

@@ -4,6 +4,7 @@
 
 #include "qemu/domain-files.h"
 #include "qemu/halted.h"
+#include "qemu/relabel.h"
 #include "tree.h"
 #include "writes/disk-record.h"
 #include "writes/disk-search.h"
@@ -545,4 +546,25 @@ Test(disk_search, an_instance_is_gone_if_another_program_or_guest_has_its_pid) {
         put_bytes(own_file("cmdline"), "", 0);
         set_process("bash", false);
         cr_expect_eq(instance_state(&domain, getpid()), INSTANCE_GONE);
+}
+
+Test(disk_search, a_shared_image_that_libvirt_gives_to_root_is_noted) {
+        static const struct {
+                const char *elements;
+                bool is_noted;
+        } rows[] = {
+                { DEVICES(NFS_BOOT), true },
+                { DEVICES(BOOT), false },
+                { DEVICES(BOOT IMAGE("vdb", "/mnt/gfs2/a", "", "")), true },
+                { DEVICES(BOOT IMAGE("vdb", "/mnt/nfs3/b", "", "<shareable/>")), false },
+                { DEVICES(NFS_BOOT) "<seclabel type='static' model='dac' relabel='no'/>", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                search(rows[i].elements);
+                cr_expect_eq(relabel_is_noted(UUID), rows[i].is_noted, "row %zu", i);
+        }
+        put(LIBVIRT_CONFDIR "/qemu.conf", "dynamic_ownership = 0\n");
+        search(DEVICES(NFS_BOOT));
+        cr_expect_not(relabel_is_noted(UUID));
 }

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* libvirt gives a writable image to QEMU's user at a start, and to root when it cleans up after that instance. On a shared file system, a late
+ * clean-up takes the image from an instance on another host. */
+
+#include "basic/xml.h"
+
+/* The <source> elements of those images, in a definition or a status. domain: may be NULL. */
+xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
+/* False if qemu.conf turns that off for all domains. Needs root. */
+bool libvirt_restores_owners(void);
+
+/* Whether the domain's instance on this host has such an image on a shared file system. Root notes that, and every user can read it. */
+int relabel_note(const char *uuid, bool has_shared_image);
+bool relabel_is_noted(const char *uuid);
