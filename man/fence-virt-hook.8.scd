@@ -87,7 +87,7 @@ and kills the running ones when it restarts.
 
 libvirt lists _qemu.d_ before it runs the first script there. If a listed script has vanished by its turn, libvirt fails the start or
 migration, or kills the domain that it is reconnecting to. The installers therefore rename or remove the link in _qemu.d_ only while libvirt
-runs no script there, and stop libvirt's daemon for the few milliseconds that this takes. That happens in a removal, and if the installer finds
+runs no script there. They do not stop libvirt, so an event that begins in the instant between their check and the change can still fail. The link changes in a removal, and if the installer finds
 an entry _qemu.d/50-fence-virt_, which it renames. If a script of yours hangs, the installer says so, and
 waits until it ends. If the restore of a backup brings that entry back as a link, it does nothing. If it has come back as a file, the hook runs twice. With SELinux, no domain
 then starts, and a restart of libvirt kills the running ones. So delete _qemu.d/50-fence-virt_ as soon as no domain is starting or migrating, and libvirt is not restarting.

@@ -152,6 +152,7 @@ _maintenance_
 
 _power-off_
 	The power-off of a lost peer is _delayed_, for the reason given. Or a peer has _reported_ that it has powered this host off, or tried to.
+	Or an operator has _ordered_ it with *fence-virtctl host* _NAME_ *power-off*.
 
 _confirm-off_, _unknown_, _forget_
 	An operator has given that command of *fence-virtctl host*, with the result _done_.

@@ -122,7 +122,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	from hibernation, its guests have been reported as off wrongly. The same happens if the hosts use sbd, and you stop the hosts' Pacemaker on
 	kvm2 while the fence of kvm2 by sbd is pending, because the watchdog then does not reset kvm2.
 
-	Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
+	Prefer *fence-virtctl host kvm2 power-off*, which has a power device prove it. Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
 
 *Concurrent start*
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally

@@ -101,7 +101,7 @@ The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without
 
 Setting up or removing a device prints *changed*, *changes* and *warnings*, like add, and with _--all-hosts_ also *hosts*.
 A check prints *changed* (false)
-and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* and *message*.
+and *message*, a line per device; or an error if one fails. *--cancel*, *power-off* and *power-on* print *changed* and *message*.
 
 ## gate, gate-change
 
@@ -138,7 +138,7 @@ and these fields of *fence-virt-journal*(7):
 - *key_file*, *cause*, *summary*, *interim*, *backend*: left out if missing
 
 *host_power* has the hosts' power steps, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
-*id*, *requester* and *target* are those of the causing request, or null for an operator's test. The *requester_uuid*, *key* and
+*id*, *requester* and *target* are those of the causing request, or null for an operator's test or command. The *requester_uuid*, *key* and
 *target_uuid* of that request are left out if missing.
 
 *host_events* has the other records about hosts, each with *time*, *host*, *action*, *result*, *reason* and *user*, which is null unless an
