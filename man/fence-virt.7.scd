@@ -60,7 +60,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *No late fence*
 	If a requester gives up before its request has started, the host cancels the request. A host to which it was forwarded does so
-	within one second. An oVirt engine or another platform may still execute what was already submitted to it.
+	within one second. An oVirt engine or another platform may still execute what was already submitted to it or to its
+	running fence agent.
 
 *No half-finished operation*
 	The host completes and records an operation that has started, even if its services are killed. With an engine or a fence
@@ -254,6 +255,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
 	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
+
+	An engine or another platform that refuses the start is asked again for an hour; see RESTARTS in *fenced-manager*(8).
 
 	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
 	so that autostart does not make a second instance. Use libvirt 11.3 or later.

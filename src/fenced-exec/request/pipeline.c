@@ -597,7 +597,10 @@ static void on_members_listed(const QueryResult *result, void *userdata) {
 }
 
 static int list_members(RequestContext *request) {
-        const TaskRequest task = { WORKER_JOB_LIST, deadline_within(request, MEMBER_LIST_USEC),
+        /* A platform is the only backend, and its login may be slow. */
+        const TaskRequest task = { WORKER_JOB_LIST,
+                request->backends->list[0]->type->is_platform ? request->fence.deadline_usec
+                                                              : deadline_within(request, MEMBER_LIST_USEC),
                 .labels = wants_labels(request), .trace = fence_request_trace(&request->fence) };
 
         request_set_state(request, REQUEST_LOCATING);
