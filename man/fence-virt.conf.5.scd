@@ -113,33 +113,10 @@ continues the list. Ambiguous text loads with a warning:
 	Set _no_ and rely on the key for guests in containers, on other hosts or behind routers. A guest on macvtap reaches its own host
 	only through a macvlan device of the host on the same interface.
 
-	With _no_, several hosts may hear one multicast request; see SEVERAL HOSTS ON ONE ADDRESS in *fenced-callback*(8). A local guest
-	is identified where possible, but has only the rights of its key and address.
+	With _no_, several hosts may hear one multicast request; see SEVERAL HOSTS ON ONE ADDRESS in *fenced-callback*(8).
 
-	With _yes_, a requester on a Linux bridge has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
-	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with the
-	filter below. A bridge with an uplink therefore never qualifies; use _Sources=_ there.
-
-	```
-	<filterref filter='clean-traffic'>
-	  <parameter name='IP' value='192.168.122.11'/>
-	</filterref>
-	```
-
-	_clean-traffic-gateway_ is accepted too; custom filters are not. Without _IP_, the guest could pick its address. The
-	filter passes only IPv4. With modular daemons, virtnwfilterd reports the filters, and may have to start first. The request of a
-	guest that has a filter waits up to 3 seconds for that. Without an answer, as while libvirt restarts, no guest counts as filtered.
-
-	After each restart of _nftables.service_, restart libvirtd, or virtnwfilterd with modular daemons. Until then the filters' rules are
-	missing, and fence-virt does not detect that. Guests can then spoof addresses which the host still trusts.
-
-	In these cases the host cannot be sure which guest is asking, so the requester has only the rights of its key and address:
-
-	- At least one port of the bridge has no filter, such as that of a container.
-	- The request arrives on an interface other than a Linux bridge, where the host knows the guest only by its MAC address.
-	- The host has masqueraded the guest's v1 request; see *fenced-listen*(8).
-
-	Domains without the filter are logged after each start and reload.
+	With either value, a requester has only the rights of its key and address, so its group needs _Sources=_; see *fence-virt-groups*(5).
+	The domain at the port is named in the audit record, and its requests end when it is fenced.
 
 # [Compatibility]
 

@@ -61,7 +61,7 @@ _$NO\_COLOR_ is set.
 	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
 	one whose port the firewall closes on the loopback interface.
 
-	A running member needs one of these to send a request: a channel, vsock, _Sources=_ in its group, or a bridge port that identifies it. For a member
+	A running member needs one of these to send a request: a channel, vsock, or _Sources=_ in its group. For a member
 	without a channel, the status follows the path from each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
 	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables.
 
@@ -173,7 +173,8 @@ _$NO\_COLOR_ is set.
 
 *explain* _REQUESTER_ _ACTION_ [_DOMAIN_]
 	Show whether this host's configuration in force would allow a request, and the matching lines. _REQUESTER_ is a domain,
-	_key:NAME_, _cid:N_, an address, or several of these as one argument. A domain counts as identified, as on a channel.
+	_key:NAME_, _cid:N_, an address, or several of these as one argument. A domain counts as identified, as on a channel, but not
+	together with an address.
 	With several hosts, the target's host checks its own groups too. For _explain web1 off db1_:
 
 	```

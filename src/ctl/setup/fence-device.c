@@ -575,11 +575,10 @@ static void report_update(Membership *m, const Device *d, const char *state, boo
 }
 
 /* "remove" cannot know whether the guests have channels. */
-static bool guests_use_key(const Membership *m, const NetworkEndpoint *endpoint, bool creates) {
+static bool guests_use_key(const Membership *m, bool creates) {
         if (creates && !m->no_channel && m->domains.has_qemu)
                 return false;
-        return m->group.words[GROUP_SOURCES].n > 0 ||
-               (m->settings->tcp_local_only && endpoint->transport != ENDPOINT_VSOCK);
+        return m->group.words[GROUP_SOURCES].n > 0;
 }
 
 /* So that the status can tell when the device's map is out of date. */
@@ -604,10 +603,10 @@ void fence_device_forget_map(Membership *m) {
 
 static void report_device(Membership *m, bool creates) {
         const NetworkEndpoint listener = health_network_endpoint(),
-                              *endpoint = guests_use_key(m, &listener, creates) ? &listener : NULL;
+                              *endpoint = guests_use_key(m, creates) ? &listener : NULL;
         /* An existing device may use multicast whichever listeners are active now, and its map works with the others too. */
         const NetworkEndpoint multicast = { .transport = ENDPOINT_MULTICAST },
-                              *of_existing = guests_use_key(m, &listener, false) ? &multicast : NULL;
+                              *of_existing = guests_use_key(m, false) ? &multicast : NULL;
         _cleanup_free_ char *map = format_map(m, &m->group, of_existing),
                             *before = m->old ? format_map(m, m->old, of_existing) : NULL;
         bool has_uuids = creates && map_needs_uuids(m, endpoint);

@@ -297,6 +297,12 @@ static bool stops_requests(const Problem *p) {
         return false;
 }
 
+/* --no-channel without a key suits only guests that have a channel or vsock already. */
+static bool lacks_key(const Membership *m, const Problem *p) {
+        return !m->old && m->no_channel && m->group.words[GROUP_SOURCES].n == 0 &&
+               p->kind == PROBLEM_NO_REQUESTER && streq(p->subject, m->group.name);
+}
+
 /* Asks the executor whether the result works. What it finds is no reason to undo the change: the cause may be a host on
  * which the command has not been run yet. */
 static void report_health(Membership *m) {
@@ -317,7 +323,7 @@ static void report_health(Membership *m) {
                 if (differs && role_of_process() == ROLE_ALONE)
                         report_warning(&m->t, "%s. Run the same command with --all-hosts, or on each host.",
                                 p->summary);
-                else if (differs || stops_requests(p))
+                else if (differs || stops_requests(p) || lacks_key(m, p))
                         report_warning(&m->t, "%s. For the cure, run: fence-virtctl status", p->summary);
         }
         if (role_of_process() == ROLE_ALONE)

@@ -61,8 +61,8 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
 /* Frees a call of this connection, which may not have returned. Accepts NULL, returns NULL. */
 TimedCall *libvirt_abandon(Libvirt *libvirt, TimedCall *timed);
 
-/* For a call about filters or volumes that has failed. virtqemud connects to their daemons once for each client, and not again after
- * those have restarted. So with modular daemons, this has the connection replaced after the job, and returns true: the call may
+/* For a call about volumes that has failed. virtqemud connects to virtstoraged once for each client, and not again after
+ * that has restarted. So with modular daemons, this has the connection replaced after the job, and returns true: the call may
  * succeed on a new one. */
 bool libvirt_suspect_other_daemon(Libvirt *libvirt);
 
