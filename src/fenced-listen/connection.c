@@ -36,7 +36,6 @@ typedef struct Connection {
         int udp_fd; /* borrowed from the listener. -1 for connections */
         uint32_t ifindex; /* this and the next two: of the datagram */
         uint64_t arrival_usec;
-        bool is_masqueraded;
         sd_event_source *io, *deadline;
         ExecCall *call; /* pending */
         ExecSession exec_session; /* from Open to Commit's answer */
@@ -77,7 +76,6 @@ static ExecOrigin origin_of(const Connection *connection) {
                 .source = connection->udp_fd >= 0 ? &connection->slot.address : NULL,
                 .ifindex = connection->ifindex,
                 .arrival_usec = connection->arrival_usec,
-                .is_masqueraded = connection->is_masqueraded,
         };
 }
 
@@ -424,7 +422,6 @@ void connection_call_back(Listener *l, int udp_fd, const Datagram *d, const Send
                 return;
         connection->ifindex = d->ifindex;
         connection->arrival_usec = d->arrival_usec;
-        connection->is_masqueraded = sender->is_masqueraded;
         memcpy(connection->session.in, d->bytes, WIRE_PACKET_SIZE);
         connection_run(connection);
 }

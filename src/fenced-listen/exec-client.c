@@ -69,9 +69,8 @@ static int append_origin(sd_bus_message *m, const ExecOrigin *origin) {
         int r = sd_bus_message_open_container(m, 'a', "{sv}");
         if (r < 0)
                 return r;
-        r = sd_bus_message_append(m, "{sv}{sv}{sv}{sv}", ORIGIN_TRANSPORT, "s", origin->transport,
-                ORIGIN_IFINDEX, "u", origin->ifindex, ORIGIN_ARRIVAL, "t", origin->arrival_usec,
-                ORIGIN_MASQUERADED, "b", origin->is_masqueraded);
+        r = sd_bus_message_append(m, "{sv}{sv}{sv}", ORIGIN_TRANSPORT, "s", origin->transport,
+                ORIGIN_IFINDEX, "u", origin->ifindex, ORIGIN_ARRIVAL, "t", origin->arrival_usec);
         if (r < 0)
                 return r;
         r = append_source(m, origin->source);

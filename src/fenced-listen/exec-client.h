@@ -29,7 +29,6 @@ typedef struct ExecOrigin {
         const Address *source; /* of a datagram, else NULL */
         uint32_t ifindex; /* this and the rest: of a datagram */
         uint64_t arrival_usec;
-        bool is_masqueraded;
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */

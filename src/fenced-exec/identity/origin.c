@@ -118,7 +118,6 @@ typedef struct ListenerInput {
         size_t source_size;
         uint32_t interface;
         uint64_t arrival_usec;
-        int is_masqueraded;
 } ListenerInput;
 
 static int read_source(sd_bus_message *m, ListenerInput *input) {
@@ -144,8 +143,6 @@ static int read_entry(sd_bus_message *m, ListenerInput *input) {
                 return sd_bus_message_read(m, "v", "u", &input->interface);
         if (streq(key, ORIGIN_ARRIVAL))
                 return sd_bus_message_read(m, "v", "t", &input->arrival_usec);
-        if (streq(key, ORIGIN_MASQUERADED))
-                return sd_bus_message_read(m, "v", "b", &input->is_masqueraded);
         if (streq(key, ORIGIN_SOURCE))
                 return read_source(m, input);
         return sd_bus_message_skip(m, "v");
@@ -172,7 +169,6 @@ static int ask_kernel(int fd, const ListenerInput *input, Origin *o) {
 
         if (o->format == FORMAT_MULTICAST) {
                 o->arrival_usec = min_usec(input->arrival_usec ?: UINT64_MAX, now_monotonic());
-                o->is_masqueraded = input->is_masqueraded;
                 who->interface = input->interface;
                 return requester_from_address(input->source, input->source_size, who);
         }

@@ -41,7 +41,6 @@ typedef struct Origin {
         Requester requester; /* transport, family, address and source are set */
         PeerProcess process; /* FORMAT_FRAME; pidfd -1 otherwise */
         uint64_t arrival_usec; /* FORMAT_MULTICAST: of the datagram (CLOCK_MONOTONIC) */
-        bool is_masqueraded; /* FORMAT_MULTICAST: only the packet itself names the address */
 } Origin;
 
 /* Reads "a{sv}" and queries the socket. Call origin_clear() afterwards. -EINVAL for anything that our listeners do not

@@ -162,7 +162,6 @@ static void compose_message(
         append_part(ret, &separator, "key ", r->key);
         append_part(ret, &separator, "", known ? r->source : NULL);
         append_part(ret, &separator, "", r->listener);
-        append_part(ret, &separator, "filter ", r->source_filter);
         if (*separator == ',')
                 append(ret, MESSAGE_MAX, ")");
         separator = " ";
@@ -228,7 +227,6 @@ static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost
         add_text(f, "FENCE_SOURCE", r->source);
         add_text(f, "FENCE_SOURCE_UUID", r->source_uuid);
         add_text(f, "FENCE_SOURCE_PORT", r->source_port);
-        add_text(f, "FENCE_SOURCE_FILTER", r->source_filter);
         add_text(f, "FENCE_KEY", r->key);
         add_text(f, "FENCE_KEY_FILE", r->key_file);
         add_text(f, "FENCE_PROTOCOL", r->protocol);

@@ -36,7 +36,6 @@ typedef struct AuditRecord {
         const char *source; /* FENCE_SOURCE */
         const char *source_uuid;
         const char *source_port; /* FENCE_SOURCE_PORT: of the bridge */
-        const char *source_filter; /* FENCE_SOURCE_FILTER: none, partial (against spoofing) */
         const char *key;
         const char *key_file; /* FENCE_KEY_FILE: NAME or NAME.next */
         const char *protocol; /* FENCE_PROTOCOL: fx2, v1 */

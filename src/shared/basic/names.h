@@ -73,8 +73,8 @@
  *          Unknown keys of origin are ignored.
  *   OpenDatagram (ay packet, h socket, a{sv} origin) -> (t session, h call)
  *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source" (ay: 4 or 16
- *          address bytes), "ifindex" (u), "arrival" (t: when the kernel received it, CLOCK_MONOTONIC) and "masqueraded"
- *          (b: this host has replaced the source, so "source" is the packet's callback address). call: delivers the
+ *          address bytes), "ifindex" (u) and "arrival" (t: when the kernel received it, CLOCK_MONOTONIC). If this host
+ *          has masqueraded the datagram, "source" is the packet's callback address. call: delivers the
  *          connection to the guest (callback-protocol.h).
  *   Prove  (t session, ay guest_challenge) -> (ay response, ay challenge)
  *          64 bytes each.
@@ -111,11 +111,10 @@
 #define POLKIT_ACTION_EXPLAIN   "org.fencevirt1.explain"
 #define POLKIT_ACTION_LOG_LEVEL "org.fencevirt1.set-log-level"
 
-#define ORIGIN_TRANSPORT   "transport"
-#define ORIGIN_SOURCE      "source"
-#define ORIGIN_IFINDEX     "ifindex"
-#define ORIGIN_ARRIVAL     "arrival"
-#define ORIGIN_MASQUERADED "masqueraded"
+#define ORIGIN_TRANSPORT "transport"
+#define ORIGIN_SOURCE    "source"
+#define ORIGIN_IFINDEX   "ifindex"
+#define ORIGIN_ARRIVAL   "arrival"
 
 /* Why a listener rejected a request before authentication. The values are sent over the bus; bus-server.c in
  * fenced-exec has a message for each. */

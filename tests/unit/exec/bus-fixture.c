@@ -331,9 +331,7 @@ void send_copy(Fixture *f, Copy copy, Call *c) {
         cr_assert_geq(sd_bus_message_open_container(m, 'a', "{sv}"), 0);
         cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_TRANSPORT, "s", "multicast"), 0);
         cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_IFINDEX, "u", copy.interface), 0);
-        cr_assert_geq(sd_bus_message_append(m, "{sv}{sv}", ORIGIN_ARRIVAL, "t", arrival_usec,
-                              ORIGIN_MASQUERADED, "b", copy.is_masqueraded),
-                0);
+        cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_ARRIVAL, "t", arrival_usec), 0);
         cr_assert_geq(sd_bus_message_open_container(m, 'e', "sv"), 0);
         cr_assert_geq(sd_bus_message_append(m, "s", ORIGIN_SOURCE), 0);
         cr_assert_geq(sd_bus_message_open_container(m, 'v', "ay"), 0);

@@ -59,7 +59,6 @@ typedef struct Copy {
         uint16_t port; /* 1229 */
         uint32_t interface;
         uint64_t age_usec;
-        bool is_masqueraded;
         uint8_t nonce; /* the same for the same packet; default: random */
 } Copy;
 
