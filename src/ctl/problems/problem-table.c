@@ -23,6 +23,7 @@
 #define WARN(limit)    SEVERITY_WARN, LIMIT_##limit
 #define OK             SEVERITY_OK, LIMIT_NONE
 
+#define WITHDRAWAL  "fence-virtctl host {subject:q} unknown"
 #define RELOAD_TEXT "systemctl reload fence-virt-exec"
 /* {reload} is "restart" if the executor is not running: "reload-or-restart" would join a start that is already failing. */
 #define RELOAD_OR_RESTART "systemctl {reload} fence-virt-exec"
@@ -230,11 +231,11 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "wait: {host} powers {subject} off and on as soon as a fence needs that. If no fence is waiting, look at its console and its network" },
         [PROBLEM_PEER_UNREACHABLE_SWITCHING] = { "peer-unreachable/switching", FAIL, .cure = "wait: {host} is powering {subject} off and on" },
         [PROBLEM_PEER_UNREACHABLE_HAS_POWER] = { "peer-unreachable/has-power", FAIL, .cause = "its BMC says \"on\", so it is cut off or hangs",
-                .cure = "look at the console of {subject}. If it runs, repair the network between the hosts. If it hangs, reset it" },
+                .cure = "look at the console of {subject}. If it runs, repair the network between the hosts. If it hangs, reset it, or run: fence-virtctl host {subject:q} power-off" },
         [PROBLEM_PEER_UNREACHABLE_STAYS_ON] = { "peer-unreachable/stays-on", FAIL,
                 .cause = "its BMC says \"on\", so it is cut off or hangs. This host does not power it off: {reason}" },
         [PROBLEM_PEER_UNREACHABLE_SILENT] = { "peer-unreachable/silent", FAIL,
-                .cure = "look at the console of {subject}: if it runs, repair the network between the hosts, and if it hangs, switch it off. "
+                .cure = "look at the console of {subject}: if it runs, repair the network between the hosts, and if it hangs, switch it off{how}. "
                         "Make sure that it has no power: " CONFIRMATION_RISK ". Then run: fence-virtctl host {subject:q} confirm-off" },
         [PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE] = { "peer-unreachable/no-evidence", FAIL,
                 .cause = "no domain that may run on {subject} can be confirmed off, and that needs a person: {reason}" },
@@ -254,13 +255,13 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "firewall-cmd --zone={zone} --add-port={port}/udp\nfirewall-cmd --permanent --zone={zone} --add-port={port}/udp\n"
                 "{ufw} allow {port}/udp\n{iptables} -I INPUT -p udp --dport {port} -j ACCEPT" },
         [PROBLEM_PEER_DOWN] = { "peer-down", WARN(NONE), "{subject} is down, and its guests count as off", "{detail}",
-                "start the host again, unless it is booting; it rejoins by itself. If it has kept running, look for the cause there: fence-virtctl" },
+                "if it is off, start it again; it rejoins by itself. If it still runs guests, they can now run twice, so first withdraw that state: " WITHDRAWAL },
         [PROBLEM_PEER_DOWN_MAINTENANCE] = { "peer-down/maintenance", WARN(NONE), "{subject} is in maintenance, and its guests count as off",
                 .cure = "when the work is done, boot that host. If it has kept running, on {subject}, run: fence-virtctl maintenance --end" },
         [PROBLEM_PEER_DOWN_SWITCHING] = { "peer-down/switching", WARN(NONE), .cure = "wait: it is being switched on again, and rejoins by itself" },
         [PROBLEM_PEER_DOWN_EXPIRES] = { "peer-down/expires", WARN(NONE),
                 .cure = "keep {subject} powered off until ten minutes after its last confirmation, since it could start guests that count as off. "
-                        "Then start it; it rejoins by itself" },
+                        "Then start it; it rejoins by itself. If it is running, first withdraw the confirmation: " WITHDRAWAL },
         [PROBLEM_FENCE_WAITING] = { "fence-waiting", WARN(NONE), "{requester} has been waiting since {since} to fence {subject}, which needs {wait}",
                 "its cluster moves no resources of that node until then",
                 "if this lasts, see why the earlier attempts have failed: fence-virtctl history {subject:q}" },

@@ -319,7 +319,8 @@ static void set_remedy(Peer *p, const HostState *h) {
                         "It is running, since it answers the probe. On %s, run: fence-virtctl", word);
         else if (power_bmc_reports_on(h, now))
                 set_silence(p, "has-power",
-                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts, and reset it if its console does not respond");
+                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts, and if its console does not respond, reset it, or run: fence-virtctl host %s power-off",
+                        word);
         else if (!h->configured)
                 set_silence(p, "unlisted",
                         "If it will run no guests again, run: fence-virtctl host %s forget", word);

@@ -218,6 +218,8 @@ FINDS(a_node_is_ambiguous, PROBLEM_NODE_AMBIGUOUS, FAILS, "on web1", add_finding
 FINDS(nodes_come_by_multicast, PROBLEM_NODE_NAMES_MULTICAST, WARNS, "10.0.0.1 sends", add_finding(PROBLEM_NODE_NAMES_MULTICAST, "10.0.0.1", "", ""))
 FINDS(a_guest_runs_twice, PROBLEM_MEMBER_RUNS_TWICE, FAILS, "on kvm1 and on kvm2", add_finding(PROBLEM_MEMBER_RUNS_TWICE, "web2", "kvm1", "kvm2"))
 FINDS(a_peer_is_down, PROBLEM_PEER_DOWN, WARNS, "kvm2 is down", add_finding(PROBLEM_PEER_DOWN, "kvm2", "fenced", ""))
+FINDS(a_down_peer_that_runs_is_withdrawn_first, PROBLEM_PEER_DOWN, WARNS, "first withdraw that state: fence-virtctl host kvm2 unknown",
+        add_finding(PROBLEM_PEER_DOWN, "kvm2", "confirmed by an operator", ""))
 FINDS(a_confirmation_that_expires_keeps_a_peer_off, PROBLEM_PEER_DOWN_EXPIRES, WARNS, "keep kvm2 powered off",
         add_finding(PROBLEM_PEER_DOWN, "kvm2", "confirmed by an operator", "expires"))
 FINDS(a_peer_is_in_maintenance, PROBLEM_PEER_DOWN_MAINTENANCE, WARNS, "kvm2 is in maintenance",
@@ -378,6 +380,11 @@ FINDS(a_lost_peer_is_being_powered_off, PROBLEM_PEER_UNREACHABLE_SWITCHING, FAIL
 FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "reset it",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_POWER_OFF;
         kvm2->switching = "off"; kvm2->switch_error = "refused")
+FINDS(a_hung_peer_with_a_bmc_can_be_powered_off, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "run: fence-virtctl host kvm2 power-off",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_READ_POWER)
+FINDS(a_hung_peer_with_an_outlet_can_be_powered_off, PROBLEM_PEER_UNREACHABLE_SILENT, FAILS, "fence-virtctl host kvm2 power-off",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_READ_POWER;
+        kvm2->devices[0] = (HealthDevice){ "fence_netio", POWER_DEVICE_WORKING, "" }; kvm2->n_devices = 1)
 FINDS(a_loss_that_needs_a_person_says_why, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, FAILS, "its power device does not answer",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_NEEDS_PERSON;
         kvm2->why = "its power device does not answer either")

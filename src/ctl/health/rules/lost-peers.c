@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "health/rules/lost-peers.h"
+#include "util/output.h"
 
 /* fenced-amqp tells systemd why it has no connection. */
 static ProblemKey key_for_broker(const HostFacts *f) {
@@ -75,11 +76,27 @@ static ProblemKey key_for_outlook(const HealthHost *host) {
                                                   : PROBLEM_PEER_UNREACHABLE_SILENT;
 }
 
+/* Follows "switch it off". An outlet says nothing about a hang, but can end it. */
+static char *describe_power_off(const HealthHost *host) {
+        _cleanup_free_ char *word = shell_quote(host->name);
+
+        for (size_t i = 0; i < host->n_devices; i++)
+                if (host->devices[i].state != POWER_DEVICE_FAILING &&
+                        host->devices[i].state != POWER_DEVICE_DISABLED)
+                        return text_format(
+                                " with \"fence-virtctl host %s power-off\", which needs no confirmation if it succeeds",
+                                word);
+        return must(strdup(""));
+}
+
 void lost_peer_explain(const HostFacts *f, Problem *p) {
         const HealthHost *host = executor_find_peer(&f->executor, p->subject);
 
-        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN)
-                problem_amend(p, key_for_outlook(host), "host", f->executor.host);
+        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN) {
+                _cleanup_free_ char *how = describe_power_off(host);
+
+                problem_amend(p, key_for_outlook(host), "host", f->executor.host, "how", how);
+        }
         if (host && host->if_lost == IF_LOST_NEEDS_PERSON && *host->why) {
                 if (p->key == PROBLEM_PEER_UNREACHABLE_SILENT)
                         problem_amend(p, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, "reason", host->why);
