@@ -113,7 +113,7 @@ static bool may_fail(const World *w, const KillStep *step) {
         if (blames_writes(step->cause))
                 return w->worker.facts.observed & 1U << SOURCE_WRITES &&
                        w->worker.facts.writes != WRITES_ENDED;
-        if (step->cause == CAUSE_SHARED || step->cause == CAUSE_LATER_INSTANCE)
+        if (step->cause == CAUSE_SHARED)
                 return w->sharing != SHARING_LOCAL;
         /* Only libvirt can deal with an image after an end that was not a quiet kill. */
         if (step->cause == CAUSE_IMAGE_REMAINS ||

@@ -80,8 +80,6 @@ static const struct {
         [CAUSE_INTERRUPTED] = { "interrupted",
                 "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance" },
 
-        [CAUSE_LATER_INSTANCE] = { "later-instance",
-                "Nothing was done: the domain was restarted after this request. Retry to fence the new instance" },
         [CAUSE_NO_GRANT] = { "no-grant", "$e" },
         [CAUSE_DESTROY_FAILED] = { "destroy-failed", "Destroy failed: $e" },
         [CAUSE_NOT_EXITED] = { "not-exited", "QEMU process $p still exists after the domain was stopped",

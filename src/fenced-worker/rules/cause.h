@@ -48,7 +48,6 @@ typedef enum Cause {
         CAUSE_INTERRUPTED,
 
         /* The kill */
-        CAUSE_LATER_INSTANCE,
         CAUSE_NO_GRANT,
         CAUSE_DESTROY_FAILED,
         CAUSE_NOT_EXITED,

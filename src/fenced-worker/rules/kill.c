@@ -17,18 +17,15 @@ static KillStep after_begin(Deciding *d, KillStage next) {
         return target_end(d);
 }
 
-/* A request refers to the instance that existed when it was received. A restore or a migration continues an instance. */
-static bool has_later_instance(Evaluation *e) {
-        return emulator(e) == EMULATOR_BOOTED && fact_pid_file(e).is_later;
-}
-
-/* The requested instance has terminated. That proves that the guest was off only if no other host can run the domain, or if the later
- * instance is the restart of a reboot, which rests on the same evidence as a repeated reply: the start lock, or a kill that
- * nobody had been told of. */
-static KillStep leave_later_instance(Deciding *d) {
-        if (!d->e->site->is_only_host && !fact_pid_file(d->e).is_restart && !fact_has_local_storage(d->e))
-                return fail(d, CAUSE_LATER_INSTANCE);
-        return image_clear_found_off(d, FINDING_SUPERSEDED);
+/* A request refers to the instance that existed when it was received. A restore or a migration continues an instance.
+ *
+ * A later boot shows that the requested instance has terminated. That proves that the guest was off only if no other host can run the domain,
+ * or if the boot is the restart of a reboot, which rests on the same evidence as a repeated reply: the start lock, or a kill that nobody had
+ * been told of. Any other instance is killed, as the requester's next attempt would do. */
+static bool is_superseded(Evaluation *e) {
+        if (emulator(e) != EMULATOR_BOOTED || !fact_pid_file(e).is_later)
+                return false;
+        return e->site->is_only_host || fact_pid_file(e).is_restart || fact_has_local_storage(e);
 }
 
 /* Any call that needs an ordinary thread of libvirtd belongs here, before the grant: without an answer, the job does without libvirt. */
@@ -45,8 +42,8 @@ static KillStep examine_active(Deciding *d) {
 
         if (!migration_settles_without_abort(d, &step))
                 return step;
-        if (has_later_instance(d->e))
-                return leave_later_instance(d);
+        if (is_superseded(d->e))
+                return image_clear_found_off(d, FINDING_SUPERSEDED);
         return begin(d, is_quiet(d->e) ? KILL_AFTER_QUIET_BEGIN : KILL_AFTER_BEGIN);
 }
 
@@ -58,7 +55,8 @@ static KillStep examine_running_without_libvirt(Deciding *d) {
                 cause = target_signal_obstacle(e, emulator_exists(emulator(e)) ? fact_pid_file(e).pid : 0);
         if (cause != CAUSE_NONE)
                 return fail(d, cause);
-        return has_later_instance(e) ? leave_later_instance(d) : begin(d, KILL_AFTER_QUIET_BEGIN);
+        return is_superseded(e) ? image_clear_found_off(d, FINDING_SUPERSEDED)
+                                : begin(d, KILL_AFTER_QUIET_BEGIN);
 }
 
 static KillStep examine_off(Deciding *d, Knowledge knowledge) {
