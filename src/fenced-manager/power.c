@@ -137,10 +137,10 @@ static RemoteStart await_launch(Engine *engine, Job *job, SubmitStatus submitted
         for (;; sleep_usec(POLL_USEC)) {
                 int r = engine_get_vm(engine, job, job->input.request.uuid, &vm);
 
-                if (r == 0)
+                if (r == 0) /* an engine that is starting replies in the same way */
                         job_fail(job, "The engine no longer shows the VM");
                 if (r <= 0)
-                        return r == 0 ? REMOTE_START_FAILED : REMOTE_START_UNCONFIRMED;
+                        return REMOTE_START_UNCONFIRMED;
                 VmState state = vm_state(&vm);
                 if (state == VM_RUNNING)
                         return REMOTE_START_DONE;
