@@ -19,7 +19,7 @@ typedef struct Switch {
         PeerDescription peer;
         char *word; /* the peer's name in a command */
         char *report; /* its lines */
-        char *failures; /* a line for each device that has failed */
+        char *failures; /* a sentence for each device that has failed */
         bool was_accepted; /* the operator has answered the question */
         bool has_changed;
 } Switch;
@@ -42,7 +42,10 @@ static _printf_(2, 3) void add_line(char **text, const char *format, ...) {
 
 /* Returns 0, for "try the next device". */
 static int note_failure(Switch *s, const PowerReply *reply, const char *why) {
-        add_line(&s->failures, "Cannot use %s: %s.", reply->agent[0] ? reply->agent : "fenced-power", why);
+        _cleanup_free_ char *sentence =
+                text_format("Cannot use %s: %s.", reply->agent[0] ? reply->agent : "fenced-power", why);
+
+        text_append(&s->failures, " ", sentence);
         return 0;
 }
 
@@ -187,12 +190,12 @@ static int await_evidence(Switch *s) {
                 r = power_peer_step(&s->t, HOST_AWAIT_EVIDENCE, 0, host, &reply);
         if (r < 0)
                 return r;
-        add_line(&s->report, "It stays off. To switch it on again, run: fence-virtctl host %s power-on",
-                s->word);
         if (reply.error != 0)
                 return transaction_fail(&s->t,
-                        "Its guests do not count as off, because %s. Make sure that it has no power, and run: fence-virtctl host %s confirm-off",
-                        reply.text, s->word);
+                        "It stays off until \"fence-virtctl host %s power-on\". Its guests do not count as off, because %s. Make sure that it has no power, and run: fence-virtctl host %s confirm-off",
+                        s->word, reply.text, s->word);
+        add_line(&s->report, "It stays off. To switch it on again, run: fence-virtctl host %s power-on",
+                s->word);
         add_line(&s->report, "The guests of %s now count as off, until it rejoins.", host);
         /* So that the operator's next command finds the gate open. */
         (void) power_peer_step(&s->t, HOST_SETTLED, 0, host, &reply);
@@ -260,9 +263,9 @@ static int run(const char *name, const SwitchOptions *options, int (*action)(Swi
                 return output_error(options->json, "failed", "%s", s.t.error);
         s.word = shell_quote(s.peer.job.host);
         if (action(&s) < 0) {
-                if (s.report)
-                        add_line(&s.failures, "%s", s.report);
-                add_line(&s.failures, "%s", s.t.error);
+                for (char *rest = s.report, *line; (line = strsep(&rest, "\n"));)
+                        text_append(&s.failures, " ", line);
+                text_append(&s.failures, " ", s.t.error);
                 return output_error(options->json, "failed", "%s", s.failures);
         }
         if (s.failures)

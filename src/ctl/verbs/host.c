@@ -144,11 +144,11 @@ static int send_command(const HostCommand *command, bool force, bool json) {
 static int refuse_verb(const char *name, const char *verb) {
         _cleanup_free_ char *word = shell_quote(name);
 
-        log_error("Unknown verb \"%s\". Nothing was changed.\n"
-                  "To cut the power of %s through its power device, run: fence-virtctl host %s power-off\n"
-                  "If you have seen that it has no power, run: fence-virtctl host %s confirm-off\n"
-                  "For the other verbs, see fence-virtctl host --help.",
-                verb, name, word, word);
+        log_error("Unknown verb \"%s\". Nothing was changed.", verb);
+        log_error("To cut the power of %s through its power device, run: fence-virtctl host %s power-off",
+                name, word);
+        log_error("If you have seen that it has no power, run: fence-virtctl host %s confirm-off", word);
+        log_error("For the other verbs, see fence-virtctl host --help.");
         return EXIT_USAGE;
 }
 

@@ -23,7 +23,9 @@ int peer_power_describe(const Peer *p, FILE *f) {
         FOR_EACH_PEER_DEVICE(device, p) {
                 const PowerDevice *state = device_state(device);
 
-                if (power_device_is_trusted(state, state->verified))
+                /* A doubt disables the device only with its next reply. */
+                if (power_device_is_trusted(state, state->verified) &&
+                        !power_device_is_doubted(h, state->key))
                         description.trusted[device->index] = state->verified;
         }
         COPY_STRING(description.job.system_uuid, peer_unique_uuid(p));
