@@ -2,7 +2,7 @@
 """The audit rules of checker.py: every kill and start by the product has an audit record, every record matches a real one, and no kill
 begins after the requester has given up."""
 
-from timeline import of, overlaps
+from timeline import is_shared_among_independent, of, overlaps
 
 KILLED = 'off-proven', 'rebooted', 'off-start-failed'
 PERHAPS_KILLED = 'failed', 'unfinished'     # the record gives the reason
@@ -113,11 +113,19 @@ def ends_earlier_start(entries, record, process):
             process in starts(entries, other) for other in of(entries, 'record', guest=record['guest'], host=record['host']))
 
 
+def proves_nothing(entries, process):
+    """Whether this boot does not show that the guest was off: another host may have run it, and it is not the restart of a reboot."""
+    return is_shared_among_independent(entries, process['guest']) and \
+        not any(process in starts(entries, reboot)
+                for reboot in of(entries, 'record', guest=process['guest'], host=process['host'], action='reboot', result='rebooted'))
+
+
 def deaths_of_next_runs(entries):
-    """A request applies only to the instance that was running when it was received. An "off" also ends the starts accepted before it."""
+    """A request applies only to the instance that was running when it was received. An "off" also ends the starts accepted before it, and
+    any fence ends a later boot that proves nothing."""
     for record, process in recorded_deaths(entries):
         if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION and \
-                not ends_earlier_start(entries, record, process):
+                not ends_earlier_start(entries, record, process) and not proves_nothing(entries, process):
             yield record, f'the killed instance started {process["begin"] - record["begin"]:.2f} s after the request'
 
 

@@ -130,6 +130,13 @@ CASES = {
            ('while another guest is killed by mistake', [{**MISTAKEN_KILL, 'guest': 'bob'}], ['deaths without record']),
            ('before its successor is killed by mistake', [op(13.6, 13.7, 'start', guest='vm'), process(13.7, 13.9), MISTAKEN_KILL],
             ['deaths without record'])]},
+    **{f'a guest with {disk} that {who} starts after a request, which then kills it': (
+        [process(0, 9), op(9, 9, 'crash', guest='vm'), start, process(12, 15), record(10, 15.1, 'reboot', 'off-proven'),
+         {**INDEPENDENT, 'shared': shared}], rules)
+       for disk, shared, who, start, rules in [
+           ('a shared disk', ['vm'], 'its administrator', op(9.5, 12.5, 'start', guest='vm'), []),
+           ('a local disk', [], 'its administrator', op(9.5, 12.5, 'start', guest='vm'), ['deaths of next runs']),
+           ('a shared disk', ['vm'], 'a reboot', record(8.5, 12.5, 'reboot', 'rebooted'), ['deaths of next runs'])]},
     'a guest that is recorded as killed but was not': (
         [process(0, None), record(10, 11, 'off', 'off-proven')], ['records without death']),
     'a guest that was killed once but has two records': (

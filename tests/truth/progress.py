@@ -6,7 +6,7 @@ import math
 
 from audit import LINGERING, MARGIN, OPERATION_TIMEOUT, by_others, ended_by_others, is_retransmission
 from harm import HOOK_FAILED
-from timeline import of, overlaps
+from timeline import is_shared_among_independent, of, overlaps
 
 PATIENCE = 90       # seconds without faults within which a held restart is made: the hosts rejoin, and retries are up to 68 s apart
 SPREADS = 2         # seconds by which the time of a fence may differ between two hosts
@@ -65,11 +65,6 @@ def was_lost_after_start(entries, process):
     return was_rebooted(entries, previous) or any(overlaps(on, begin) for on in of(entries, 'request', guest=guest, action='on', status=0))
 
 
-def is_restart_held(entries, guest):
-    """An independent host starts a guest with a shared boot disk only while the request is open."""
-    return not any(guest in site['shared'] for site in of(entries, 'independent'))
-
-
 def restart_was_dropped(entries, process, moment):
     """Whether an "off" or the administrator may have cancelled the restart, or its host may have lost it. A fence does not wait for a disk,
     so the restart is stored only when the operation has ended."""
@@ -81,11 +76,12 @@ def restart_was_dropped(entries, process, moment):
 
 
 def awaiting_restart(entries, moment):
-    """Yields the last process of each guest that should be started again at that moment."""
+    """Yields the last process of each guest that should be started again at that moment. An independent host starts a guest with a shared
+    boot disk only while the request is open."""
     last = {process['guest']: process for process in sorted(of(entries, 'process'), key=lambda process: process['end'] or math.inf)
             if process['begin'] < moment}
     for process in last.values():
-        if process['end'] and process['end'] < moment and is_restart_held(entries, process['guest']) and \
+        if process['end'] and process['end'] < moment and not is_shared_among_independent(entries, process['guest']) and \
                 (was_rebooted(entries, process) or was_lost_after_start(entries, process)) and not restart_was_dropped(entries, process, moment):
             yield process
 

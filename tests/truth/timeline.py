@@ -96,6 +96,10 @@ def describe(entry, start):
     return f'{entry["begin"] - start:7.2f} to {end:>7} {entry["kind"]}: {fields}'
 
 
+def is_shared_among_independent(entries, guest):
+    return any(guest in site['shared'] for site in of(entries, 'independent'))
+
+
 def has_left(entries, process, moment):
     """Whether the guest has migrated away from this process. If a migration fails after all memory was sent, the source QEMU remains,
     paused. Should it resume, its heartbeat shows that."""
