@@ -152,6 +152,17 @@ def lost_executor(state, rng):
         reboot.run(reboot.interrupt, *[reboot.ask_again] * (rng.random() < 0.3))
 
 
+def lost_operation(state, rng):
+    """The executor and its workers die between the kill of a reboot and its only record."""
+    for guest in rng.sample(state.guests, 2):
+        reboot = Reboot(state, rng, guest, state.hosts)
+        with ThreadPoolExecutor() as pool:
+            request = pool.submit(send_request, state, guest, 'reboot', TIMEOUT, reboot.host, by_node=False)
+            if reboot.await_kill():
+                state.do(host_faults.kill_all, reboot.host, 0)
+            request.result()
+
+
 def late_exit(state, rng):
     """One thread of libvirt handles the exits of all domains. The hook of a crashed neighbour holds it up while a frozen guest is rebooted.
     libvirt before 11.3 then kills the new QEMU in place of the fenced one."""
@@ -198,6 +209,17 @@ def fenced_memory(state, rng):
             if entry['status'] == 0:
                 break
         host.remove(admin_ops.save_path(guest))
+
+    together(rng, one_guest, [guest for guest in state.guests if not guest.transient])
+
+
+def fenced_image(state, rng):
+    """Guests are fenced while they have a managed save image. The administrator then starts them."""
+    def one_guest(rng, guest):
+        host = state.home(guest)
+        state.do(admin_ops.save, guest, 0)
+        send_request(state, guest, 'off', SHORT_TIMEOUT, host)
+        start_if_off(state, rng, guest)
 
     together(rng, one_guest, [guest for guest in state.guests if not guest.transient])
 
@@ -281,9 +303,9 @@ def migration_outside(state, rng):
 
 if PRODUCT.links:
     SEQUENCE = slow_start, silent_peer, cold_start, late_exit, fenced_memory, lost_executor, slow_start, migration_outside, wrong_host, \
-        silent_peer, slow_start
+        silent_peer, fenced_image, lost_operation, slow_start
 else:
-    SEQUENCE = late_exit, wrong_host, fenced_memory, slow_start, lost_executor
+    SEQUENCE = late_exit, wrong_host, fenced_memory, lost_operation, fenced_image, slow_start, lost_executor
 
 
 class Rounds(threading.Thread):
