@@ -113,10 +113,10 @@ def ends_earlier_start(entries, record, process):
             process in starts(entries, other) for other in of(entries, 'record', guest=record['guest'], host=record['host']))
 
 
-def proves_nothing(entries, process):
-    """Whether this boot does not show that the guest was off: another host may have run it, and it is not the restart of a reboot."""
+def proves_nothing(entries, record, process):
+    """Whether this boot does not show that the guest was off: another host may have run it, and it is not the restart of an earlier reboot."""
     return is_shared_among_independent(entries, process['guest']) and \
-        not any(process in starts(entries, reboot)
+        not any(reboot['begin'] < record['begin'] - SAME_REQUEST and process in starts(entries, reboot)
                 for reboot in of(entries, 'record', guest=process['guest'], host=process['host'], action='reboot', result='rebooted'))
 
 
@@ -125,7 +125,7 @@ def deaths_of_next_runs(entries):
     any fence ends a later boot that proves nothing."""
     for record, process in recorded_deaths(entries):
         if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION and \
-                not ends_earlier_start(entries, record, process) and not proves_nothing(entries, process):
+                not ends_earlier_start(entries, record, process) and not proves_nothing(entries, record, process):
             yield record, f'the killed instance started {process["begin"] - record["begin"]:.2f} s after the request'
 
 

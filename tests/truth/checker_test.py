@@ -131,7 +131,7 @@ CASES = {
            ('before its successor is killed by mistake', [op(13.6, 13.7, 'start', guest='vm'), process(13.7, 13.9), MISTAKEN_KILL],
             ['deaths without record'])]},
     **{f'a guest with {disk} that {who} starts after a request, which then kills it': (
-        [process(0, 9), op(9, 9, 'crash', guest='vm'), start, process(12, 15), record(10, 15.1, 'reboot', 'off-proven'),
+        [process(0, 9), op(9, 9, 'crash', guest='vm'), start, process(12, 15), process(16, None), record(10, 16.5, 'reboot', 'rebooted'),
          {**INDEPENDENT, 'shared': shared}], rules)
        for disk, shared, who, start, rules in [
            ('a shared disk', ['vm'], 'its administrator', op(9.5, 12.5, 'start', guest='vm'), []),
