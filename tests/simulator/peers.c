@@ -113,9 +113,7 @@ void peers_record_kill(World *w, Host *h, const FenceRequest *request) {
         const LockSet namesakes = inventory_lock_set(&h->inventory, request);
         for (HostState *s = h->states.peers; s < h->states.peers + h->states.n; s++)
                 for (size_t i = 0; i < namesakes.n; i++)
-                        if (!s->synced || !is_in_ring(h, &w->hosts[s->record.node - 1]) ||
-                                inventory_count(&h->inventory, s->record.node, namesakes.uuids[i], 0) > 0)
-                                fence_records_add(s, namesakes.uuids[i]);
+                        fence_records_add(s, namesakes.uuids[i]);
         (void) store_save(w, h);
         for (unsigned i = 0; w->administered && i < w->n_hosts; i++)
                 peers_send_report(w, h, &w->hosts[i], false);

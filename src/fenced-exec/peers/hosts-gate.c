@@ -133,28 +133,11 @@ static int write_fenced(const HostsPaths *paths, const HostStates *s) {
         return write_gate_file(paths, GATE_FENCED, text);
 }
 
-/* Spares a run of fenced-gate. The inventory can be outdated after a boot, so only while the gate is open. */
-static bool concerns_this_host(const Hosts *hosts) {
-        const Inventory *inventory = &hosts->dispatcher->inventory;
-
-        if (!hosts->states.gate_open || hosts->states.fenced.n > FENCED_MAX ||
-                !inventory_is_complete(inventory, INVENTORY_LOCAL) || hosts->inventory.stale ||
-                hosts->inventory.query)
-                return true;
-        for (size_t i = 0; i < inventory->n; i++)
-                if (inventory->list[i].node == INVENTORY_LOCAL &&
-                        fenced_set_has(&hosts->states.fenced, inventory->list[i].uuid))
-                        return true;
-        return false;
-}
-
 static void hand_over_records(Hosts *hosts) {
         HostStates *s = &hosts->states;
 
         if (!fence_records_are_pending(s) || state_exists(hosts->paths->gate_dir, GATE_FENCED))
                 return;
-        if (s->fenced.n > 0 && !concerns_this_host(hosts))
-                s->fenced.n = 0;
         if (s->fenced.n > 0 && write_fenced(hosts->paths, s) < 0)
                 return;
         fence_records_hand_over(s);

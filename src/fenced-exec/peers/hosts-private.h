@@ -345,9 +345,7 @@ StartPermission *start_permission_free(StartPermission *p);
 int start_locks_new(Hosts *hosts, StartLocks **ret);
 /* Accepts NULL, returns NULL. */
 StartLocks *start_locks_free(StartLocks *locks);
-/* The domain is about to be killed here. */
-void start_locks_expect_cleanup(StartLocks *locks, const char *uuid);
-/* Looks for starts and clean-ups, in case an event was missed. */
+/* Looks for starts, in case an event was missed. */
 void start_locks_poll(StartLocks *locks);
 
 /* verdicts.c */

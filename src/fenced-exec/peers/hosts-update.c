@@ -71,31 +71,18 @@ static void on_needed(void *userdata) {
         outage_client_poll(&((Peer *) userdata)->hosts->outage);
 }
 
-/* A connected peer can have an image or a held start only of a domain that it has listed. */
-static bool needs_record(const Peer *p, const char *uuid) {
-        const Inventory *inventory = &p->hosts->dispatcher->inventory;
-        uint32_t node = peer_node(p);
-
-        if (!p->host->connected)
-                return true;
-        return !peer_state(p)->synced || p->inventory.stale || p->inventory.query ||
-               peer_backend(p)->unresponsive || inventory_count(inventory, node, uuid, 0) > 0;
-}
-
+/* For every peer, since "virsh restore" needs no definition. */
 void hosts_record_kill(const FenceRequest *request, void *userdata) {
         Hosts *hosts = userdata;
         const LockSet namesakes = inventory_lock_set(&hosts->dispatcher->inventory, request);
 
-        start_locks_expect_cleanup(hosts->start_locks, request->uuid);
         /* It only sets an image aside, and an absence proof follows. A record would also cancel the restart that a reboot has left. */
         if (request->action == ACTION_OFF && request->exclusive)
                 return;
         for (size_t i = 0; i < hosts->n; i++)
                 for (size_t k = 0; k < namesakes.n; k++)
-                        if (needs_record(hosts->peers[i], namesakes.uuids[k])) {
-                                fence_records_add(peer_state(hosts->peers[i]), namesakes.uuids[k]);
-                                hosts_report_soon(hosts);
-                        }
+                        fence_records_add(peer_state(hosts->peers[i]), namesakes.uuids[k]);
+        hosts_report_soon(hosts);
         hosts_save(hosts);
 }
 
