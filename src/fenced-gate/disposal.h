@@ -9,13 +9,25 @@
 /* True if the domain was reverted to a snapshot after the record was accepted. */
 bool disposal_finds_revert(virConnectPtr connection, const HeldStart *held);
 
+/* Watches for the removal of a domain's definition, which no file shows once the domain is defined again. */
+typedef struct UndefineWatch {
+        int fd; /* -1 unless the record is a restart */
+        char name[DOMAIN_NAME_SIZE]; /* the domain's when the watch began */
+        bool has_fired;
+} UndefineWatch;
+
+UndefineWatch undefine_watch_begin(const HeldStart *held);
+void undefine_watch_done(UndefineWatch *watch);
+/* False for a domain that has been renamed, which also removes that file. */
+bool undefine_watch_has_fired(UndefineWatch *watch, const HeldStart *held);
+
 typedef enum InstanceFate {
         FATE_RUNS = 0,
         FATE_EXITED,
         FATE_DELETED, /* the domain was undefined, so the instance has been destroyed */
 } InstanceFate;
 
-/* Watches a restarted QEMU for this long. libvirt delays "virsh undefine" until the start has ended,
- * and then leaves the guest running as a transient one. was_defined: the domain was persistent before that start. */
-InstanceFate disposal_watch(
-        virConnectPtr connection, const HeldStart *held, int pidfd, bool was_defined, uint64_t usec);
+/* Waits this long for the end of a restarted QEMU. libvirt delays "virsh undefine" until the start has ended, and then leaves the guest
+ * running as a transient one. */
+InstanceFate disposal_await(
+        virConnectPtr connection, const HeldStart *held, UndefineWatch *watch, int pidfd, uint64_t usec);

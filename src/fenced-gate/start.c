@@ -44,6 +44,7 @@ typedef struct Starter {
         virConnectPtr connection;
         char peers_reply[HELD_REASON_SIZE];
         pid_t orphaned_hook; /* or 0 */
+        UndefineWatch undefine;
         uint64_t definition_usec; /* the time of the stored definition at the last lookup, or 0 */
 } Starter;
 
@@ -156,6 +157,9 @@ static ImageState judge_image(const HeldStart *held) {
 
 static void look_up(Starter *s) {
         start_look_up(s->connection, &s->held, &s->facts);
+        /* It may have its old UUID. */
+        if (s->facts.domain == START_DOMAIN_STOPPED && undefine_watch_has_fired(&s->undefine, &s->held))
+                s->facts.domain = START_DOMAIN_REPLACED;
         s->definition_usec = domain_file_time(LIBVIRT_DEFINITION_DIR, s->held.name);
         s->facts.was_reverted =
                 s->facts.domain == START_DOMAIN_STOPPED && disposal_finds_revert(s->connection, &s->held);
@@ -296,13 +300,13 @@ static void report(Starter *s, StartProgress progress, const char *error) {
 
 /* The steps */
 
-static InstanceFate await_fate(const Starter *s, uint64_t usec, pid_t *ret_pid) {
+static InstanceFate await_fate(Starter *s, uint64_t usec, pid_t *ret_pid) {
         const HeldStart *held = &s->held;
         _cleanup_close_ int pidfd = open_qemu(held, ret_pid);
         uint64_t age_usec = held_instance_age(held->uuid, held->name);
 
         if (pidfd >= 0)
-                return disposal_watch(s->connection, held, pidfd, s->definition_usec != 0, usec);
+                return disposal_await(s->connection, held, &s->undefine, pidfd, usec);
         if (pidfd != -ENOENT && pidfd != -ESRCH)
                 return FATE_RUNS; /* the check has failed */
         return age_usec > YOUNG_USEC && age_usec < held_age(held) ? FATE_RUNS : FATE_EXITED;
@@ -466,7 +470,7 @@ static void close_record(Starter *s) {
 }
 
 /* Without a record, since the start is done. Another record follows the exit of this QEMU, which ends the wait. */
-static void await_disposal(const Starter *s) {
+static void await_disposal(Starter *s) {
         pid_t pid = 0;
 
         if (s->held.kind != HELD_RESTART || s->definition_usec == 0 || !s->connection ||
@@ -474,7 +478,7 @@ static void await_disposal(const Starter *s) {
                 return;
         _cleanup_close_ int pidfd = open_qemu(&s->held, &pid);
         if (pidfd >= 0 && pid == s->report.progress.pid)
-                (void) disposal_watch(s->connection, &s->held, pidfd, true, DISPOSAL_USEC);
+                (void) disposal_await(s->connection, &s->held, &s->undefine, pidfd, DISPOSAL_USEC);
 }
 
 static void serve_record(Starter *s) {
@@ -522,8 +526,9 @@ TimedCall *start_serve_domain(const char *uuid) {
         Starter s = {};
 
         while ((s.held = held_read(uuid)).kind != HELD_NONE) {
-                int r = held_store(&s.held);
+                s.undefine = undefine_watch_begin(&s.held);
 
+                int r = held_store(&s.held);
                 if (r < 0)
                         log_warning_errno(r,
                                 "Failed to write to " GATE_HELD_ONCE_DIR
@@ -534,6 +539,7 @@ TimedCall *start_serve_domain(const char *uuid) {
                 s.report = held_report_read(&s.held);
                 s.facts = (StartFacts){};
                 serve_record(&s);
+                undefine_watch_done(&s.undefine);
         }
         return s.connecting;
 }
