@@ -171,7 +171,7 @@ _/run/fence-virt-hook/cleanup-UUID_
 	libvirt is cleaning up after the domain, and so begins no start of it.
 
 _/run/fence-virt-helpers_
-	The helper processes and disks of each domain; see *fenced-change*(8). _relabelled/UUID_ marks one with a shared image that libvirt gives to root.
+	The helper processes and disks of each domain; see *fenced-change*(8). _relabelled/UUID_ names one with a shared image that libvirt gives to root.
 
 # SEE ALSO
 

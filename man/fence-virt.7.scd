@@ -127,8 +127,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Concurrent start*
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
-	refuse the second start. They can miss it if libvirt delays the restart after the hook's last check, and the hosts also lose contact or a second start
-	follows the refusal at once. The same goes for a start that libvirt has not even begun, because it hangs.
+	refuse the second start. They can miss it if libvirt delays the restart after the hook's last check, and the hosts also lose contact.
+	The same goes for a start that libvirt on kvm2 begins only much later, because it hangs.
 
 	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then unsafe in two more cases: while a fence waits
 	for a QEMU that hangs on its storage; and just after an _off_, when an _on_ request can still start web2 on kvm1.
@@ -518,7 +518,8 @@ fence can come before that; see QUIET DOMAINS in *fenced-change*(8). An instance
 would refuse its writes. Extended attributes do not help: libvirt disregards the reference count that another host has stored there.
 
 So if the clean-up takes longer than half a second, connected hosts refuse to start the guest until it has ended. Repair or restart libvirt on the guest's old
-host, or have that host count as down. If the clean-up waits for storage that is away, and the guest must run elsewhere meanwhile, switch that host off.
+host, or switch that host off. The old host does not enter maintenance meanwhile. If the refusal outlasts a restart of libvirt and its scripts,
+run *rm /run/fence-virt-helpers/relabelled/*_UUID_ there, with the domain's UUID.
 Hosts that are not connected have no such protection. Nor has an image on a local file system that the old host exports.
 
 With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing

@@ -134,7 +134,7 @@ A held start must not undo what has happened since. The host therefore forgets t
 - An _off_ for the domain has succeeded on any host.
 - A domain with the same UUID or name has been started since, here or on a connected host, even if it has stopped again or a _started_ hook
   script has failed it.
-- The domain was undefined, or another domain has taken its name. libvirt delays *virsh undefine* during a start, and then leaves the guest running.
+- The domain was undefined, even if it is defined again, or another domain has taken its name. libvirt delays *virsh undefine* during a start, and then leaves the guest running.
   So the host destroys a guest that is undefined during its restart, or within a second of it.
 - The start is an autostart, and the domain no longer has autostart.
 - The start is a restart, this host went down before it could make it, and another host has told a requester meanwhile that the guest is off. The
@@ -198,7 +198,7 @@ A start is dropped in these cases:
 - The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can also kill a new QEMU by mistake.
   With such a version, the host therefore starts the guest again if the QEMU was less than a second old, or if other domains were starting or stopping
   around the time of the fence. After a *virsh destroy*, check that the guest stays off.
-- The domain was reverted to a snapshot after its fence.
+- The domain was reverted to a snapshot after its fence. An edit together with a change of its snapshots looks the same.
 - The domain has migrated to a host that is not connected.
 - The domain is transient, and its definition was lost when the host rebooted.
 - The start needs the other hosts, but this host has since been made a single host.
@@ -221,17 +221,17 @@ libvirt or another hook is, and then releases it.
 A lock that is not renewed expires after ten seconds, or as soon as its host is down. The starting host's hook then refuses the start. But if the hook had
 admitted the start before the hosts lost contact, another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
 
-A start that began under the lock is refused however long your own scripts delay it. The lock therefore stays until libvirt on that host has no
-child process that may be such a script. If it stays for longer than ten seconds, or the executor is not running, it refuses only one start.
+A start that began under the lock is refused however long your own scripts delay it, also those for other domains. The lock therefore stays until
+libvirt on that host runs no script or other program. If one hangs, or the executor is stopped, the refusal prints the command that removes the lock.
 
-The host that has killed a guest also holds the lock while its libvirt is late in cleaning up, if that would take a shared image from the next
+The host of a fenced guest also holds the lock while its libvirt is late in cleaning up, if that would take a shared image from the next
 instance; see "Images on a shared file system" in *fence-virt*(7).
 
 # MAINTENANCE
 
 When corosync is stopped or the host shuts down, _fence-virt-leave.service_ waits for Pacemaker and libvirt-guests to stop. If
 the hook is active and no fenceable domain is then running, the service closes the gate and notifies the connected hosts. These treat
-the host as down once it has left. Otherwise the service only logs the cause. The maintenance ends when corosync starts again, or the gate is
+the host as down once it has left. Otherwise, and while libvirt has yet to take a shared image from a stopped guest, the service only logs the cause. The maintenance ends when corosync starts again, or the gate is
 opened by force.
 
 The service warns if no majority of three or more hosts will be left, because the absent hosts then do not count as down. The

@@ -10,6 +10,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
 #include "qemu/procfs.h"
+#include "qemu/relabel.h"
 #include "state/files.h"
 #include "verbs.h"
 
@@ -70,6 +71,7 @@ static bool may_be_fenceable(int proc, pid_t pid, const char *unrelated) {
 static bool is_evacuated(Scan *s) {
         _cleanup_(closedirp) DIR *proc = opendir("/proc");
         _cleanup_free_ char *unrelated = NULL;
+        char uuid[WIRE_UUID_SIZE + 1];
         const struct dirent *e;
         size_t size;
 
@@ -96,7 +98,12 @@ static bool is_evacuated(Scan *s) {
                                         "process %s is a fenceable domain", e->d_name);
                         return false;
                 }
-        return true;
+        /* The peers would let the guest start, and it would then lose its image. */
+        if (!relabel_find_pending(uuid))
+                return true;
+        (void) snprintf(
+                s->obstacle, sizeof(s->obstacle), "libvirt has yet to clean up after the domain %s", uuid);
+        return false;
 }
 
 /* Unit ordering cannot replace this wait: at boot, it would make libvirt wait for corosync. */

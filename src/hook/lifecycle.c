@@ -102,11 +102,27 @@ int log_marker_error(const char *name, int r) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot record its migration state: %m", name) : 0;
 }
 
+/* Nothing removes the lock of a host that has been disconnected since. */
+static bool is_locked(const char *uuid) {
+        LockStage stage = start_lock_stage(uuid);
+
+        if (stage == LOCK_GONE || (stage == LOCK_ENDED && !gate_is_enforced()) ||
+                !lock_refuses_start(stage, start_lease_read(DIR_LEASES, uuid).is_held))
+                return false;
+        if (stage == LOCK_ENDED)
+                (void) fprintf(stderr,
+                        "fence-virt: the start lock stays while libvirt runs a script here, or " EXECUTOR_UNIT
+                        " is stopped. "
+                        "If the domain runs on no host, run \"rm %s/%s" START_LOCK_SUFFIX "\".\n",
+                        state_dir_path(DIR_INTENTS), uuid);
+        return true;
+}
+
 /* A worker that takes the start lock later sees this start: libvirt already reports the domain as active, and the job's file comes first. */
 int lifecycle_prepare(const char *uuid) {
         int k = job_instance_prepare(uuid);
 
-        if (start_lock_refuses_start(uuid)) {
+        if (is_locked(uuid)) {
                 job_instance_forget(uuid);
                 return -EALREADY;
         }

@@ -183,7 +183,7 @@ static void update_disks(const char *name, const char *uuid, const HookPhase *ph
 
         if (phase->units & UNITS_STOP) {
                 disk_record_forget_final(&qemu);
-                (void) relabel_note(uuid, false);
+                (void) relabel_note(&qemu, false);
         }
         if (!has_stopped && !streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
                 return;

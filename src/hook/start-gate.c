@@ -263,9 +263,9 @@ bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
         if (image_state_at(name, &domain, ran_usec ?: 1) != IMAGE_OUTDATED)
                 return true;
         (void) fprintf(stderr,
-                "fence-virt: the domain was fenced, and is not known to have run since, so its memory must not be restored. To boot it, run \"virsh start %s\". "
+                "fence-virt: the domain was fenced, and is not known to have run since, so its memory must not be restored. Boot it instead, with virsh start or virsh create. "
                 "If it has run and was saved after its last fence, run \"touch %s/%s\", and restore it again.\n",
-                domain_in_command(name), state_dir_path(DIR_STARTED), domain.uuid);
+                state_dir_path(DIR_STARTED), domain.uuid);
         return false;
 }
 

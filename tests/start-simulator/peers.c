@@ -13,19 +13,17 @@ bool is_locked_by_peer(const Host *h) {
         return lock_is_held(&h->lock, world_now(h->world));
 }
 
-void lock_remove(Host *h) {
+static void lock_remove(Host *h) {
         lock_release(&h->lock);
         h->lock_stage = LOCK_GONE;
         h->look_timer = 0;
 }
 
-bool lock_refuses(Host *h) {
-        LockStage stage = is_locked_by_peer(h)         ? LOCK_HELD
-                          : h->lock_stage == LOCK_GONE ? LOCK_GONE
-                                                       : LOCK_ENDED;
+bool lock_refuses(const Host *h) {
+        LockStage stage = is_locked_by_peer(h)                                             ? LOCK_HELD
+                          : h->lock_stage == LOCK_GONE || h->world->site != SITE_CONNECTED ? LOCK_GONE
+                                                                                           : LOCK_ENDED;
 
-        if (stage == LOCK_ENDED)
-                lock_remove(h);
         return lock_refuses_start(stage, h->lease.is_held);
 }
 
@@ -37,8 +35,7 @@ static void on_look(void *userdata, void *data) {
                 return;
         if (!lasts(h, h->executor_away_until)) {
                 h->has_missed_script = !h->has_missed_script && mishap(h->world, 10);
-                h->lock_stage = lock_after_look(
-                        h->lock_stage, is_starting(h) && hook_is_visible(h) && !h->has_missed_script);
+                h->lock_stage = lock_after_look(h->lock_stage, hook_is_visible(h) && !h->has_missed_script);
         }
         if (h->lock_stage != LOCK_GONE) {
                 timer_set(h, &h->look_timer, h->lock_stage == LOCK_QUIET ? 50 * MSEC : 200 * MSEC, on_look);

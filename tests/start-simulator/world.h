@@ -314,8 +314,7 @@ void hook_settle_standby(Host *h);
 bool can_reach(const Host *h, const Host *peer);
 bool is_locked_by_peer(const Host *h);
 /* For the hook. */
-bool lock_refuses(Host *h);
-void lock_remove(Host *h);
+bool lock_refuses(const Host *h);
 StartPeers peers_search(Host *h, uint64_t accepted_usec);
 bool peers_lock(Host *h);
 /* After peers_lock(): true if a peer has reported a later instance. */

@@ -2,6 +2,7 @@
 
 #include "peers/granted-locks.h"
 
+#include "backends/backend.h"
 #include "gate/lock-rule.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
@@ -10,8 +11,9 @@
 
 #include <sys/queue.h>
 
-/* From a look that has found no start to the next. */
-#define LOOK_USEC (50 * USEC_PER_MSEC)
+/* From a look that has found no script to the next. After a script, the starts that were queued behind it need time to reach their own. */
+#define LOOK_USEC  (50 * USEC_PER_MSEC)
+#define QUEUE_USEC USEC_PER_SEC
 /* While a script runs. */
 #define POLL_USEC (200 * USEC_PER_MSEC)
 
@@ -25,7 +27,6 @@ typedef struct GrantedLock {
 } GrantedLock;
 
 struct GrantedLocks {
-        Dispatcher *dispatcher;
         sd_event_source *timer;
         LIST_HEAD(, GrantedLock) list;
 };
@@ -66,17 +67,11 @@ static GrantedLock *track(GrantedLocks *locks, const char *uuid) {
         return lock;
 }
 
-static bool may_have_start(const GrantedLocks *locks, const GrantedLock *lock) {
-        CachedLocation known = {};
+static void look(GrantedLock *lock) {
+        uint64_t quiet_usec = lock->stage == LOCK_ENDED ? QUEUE_USEC : LOOK_USEC;
 
-        (void) inventory_find(&locks->dispatcher->inventory, lock->uuid, &known);
-        const QemuDomain qemu = qemu_domain(known.domain.name, lock->uuid);
-        return qemu_may_prepare_start(&qemu);
-}
-
-static void look(const GrantedLocks *locks, GrantedLock *lock) {
-        lock->stage = lock_after_look(lock->stage, may_have_start(locks, lock));
-        lock->due_usec = now_boottime() + (lock->stage == LOCK_ENDED ? POLL_USEC : LOOK_USEC);
+        lock->stage = lock_after_look(lock->stage, qemu_may_delay_start());
+        lock->due_usec = now_boottime() + (lock->stage == LOCK_ENDED ? POLL_USEC : quiet_usec);
         if (lock->stage != LOCK_GONE)
                 return;
         start_lock_remove(lock->uuid, lock->taken_usec);
@@ -95,7 +90,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
                         continue;
                 }
                 if (now_boottime() >= lock->due_usec)
-                        look(locks, lock);
+                        look(lock);
                 if (lock->due_usec < due_usec)
                         due_usec = lock->due_usec;
         }
@@ -138,13 +133,12 @@ void granted_locks_revoke(GrantedLocks *locks, uint32_t node) {
                         start_lock_remove(lock->uuid, lock->taken_usec);
 }
 
-int granted_locks_new(Dispatcher *dispatcher, GrantedLocks **ret) {
+int granted_locks_new(sd_event *event, GrantedLocks **ret) {
         _cleanup_free_ GrantedLocks *locks = calloc(1, sizeof(*locks));
 
         if (!locks)
                 return -ENOMEM;
-        *locks = (GrantedLocks){ dispatcher };
-        int r = event_add_timer(dispatcher->event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
+        int r = event_add_timer(event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
         if (r < 0)
                 return r;
         *ret = TAKE(locks, NULL);

@@ -4,11 +4,12 @@
 /* Removes the start locks that this host has granted (start-lock.h), once they have ended and no start that began under them is left. */
 
 #include "peers/link/message.h"
-#include "request/dispatcher.h"
+
+#include <systemd/sd-event.h>
 
 typedef struct GrantedLocks GrantedLocks;
 
-int granted_locks_new(Dispatcher *dispatcher, GrantedLocks **ret);
+int granted_locks_new(sd_event *event, GrantedLocks **ret);
 /* Accepts NULL, returns NULL. */
 GrantedLocks *granted_locks_free(GrantedLocks *locks);
 

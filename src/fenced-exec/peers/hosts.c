@@ -120,7 +120,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = start_locks_new(hosts, &hosts->start_locks);
         if (r < 0)
                 return r;
-        r = granted_locks_new(dispatcher, &hosts->inbound.locks);
+        r = granted_locks_new(event, &hosts->inbound.locks);
         if (r < 0)
                 return r;
         r = verdicts_new(hosts, &hosts->verdicts);

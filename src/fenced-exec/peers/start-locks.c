@@ -10,7 +10,6 @@
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "peers/hosts-private.h"
-#include "qemu/domain-lock.h"
 #include "qemu/relabel.h"
 #include "state/files.h"
 #include "worker/intent-log.h"
@@ -23,9 +22,7 @@
 #define TICK_USEC    (500 * USEC_PER_MSEC)
 
 /* An ordinary clean-up has ended by then, and a start on another host may follow it at once. */
-#define OVERDUE_USEC (500 * USEC_PER_MSEC)
-/* How long and how often the end of a kill is looked for. */
-#define KILL_USEC         (30 * USEC_PER_SEC)
+#define OVERDUE_USEC      (500 * USEC_PER_MSEC)
 #define CLEANUP_TICK_USEC (25 * USEC_PER_MSEC)
 
 typedef enum Cleanup {
@@ -39,7 +36,7 @@ typedef struct Start {
         StartLocks *locks;
         FenceRequest request; /* only the name and the UUID */
         Cleanup cleanup;
-        uint64_t kill_usec; /* when the last one was granted, or 0 */
+        uint64_t overdue_usec; /* when that will be so */
         bool is_locking; /* it has needed the lock, and has yet to release it */
         Absence *renewal;
         uint64_t renewal_usec; /* when the last one began */
@@ -50,7 +47,7 @@ typedef struct Start {
 
 struct StartLocks {
         Hosts *hosts;
-        sd_event_source *timer, *watch;
+        sd_event_source *timer, *lease_watch, *fence_watch;
         LIST_HEAD(, Start) starts;
 };
 
@@ -132,26 +129,21 @@ static void release(Start *start) {
                         peer_write_release(hosts->peers[i]->host, set.uuids[k]);
 }
 
-static Cleanup find_cleanup(Start *start) {
-        const char *uuid = start->request.uuid;
+/* Only a kill that libvirt has answered gives reason to expect the clean-up soon. */
+static bool is_overdue(const Start *start) {
         IntentRecord last;
 
-        if (!relabel_is_noted(uuid))
+        if (now_boottime() >= start->overdue_usec)
+                return true;
+        intent_log_peek(start->request.uuid, &last);
+        return last.phase != INTENT_KILL &&
+               (streq(last.proof, PROOF_SIGNAL_NAME) || now_boottime() >= last.dead_usec + OVERDUE_USEC);
+}
+
+static Cleanup follow_cleanup(const Start *start) {
+        if (start->cleanup == CLEANUP_NONE || !relabel_is_pending(start->request.uuid))
                 return CLEANUP_NONE;
-        /* The intent file does not last as long as libvirt can hang. */
-        if (start->cleanup == CLEANUP_OVERDUE)
-                return qemu_cleanup_is_pending(start->request.name) ? CLEANUP_OVERDUE : CLEANUP_NONE;
-        intent_log_peek(uuid, &last);
-        if (last.dead_usec <= start->kill_usec)
-                return start->kill_usec != 0 && now_boottime() < start->kill_usec + KILL_USEC
-                               ? CLEANUP_EXPECTED
-                               : CLEANUP_NONE;
-        COPY_STRING(start->request.name, last.request.name);
-        if (!qemu_cleanup_is_pending(last.request.name) || held_has_instance_since(uuid, "", last.dead_usec))
-                return CLEANUP_NONE;
-        bool was_silent = streq(last.proof, PROOF_SIGNAL_NAME);
-        return was_silent || now_boottime() >= last.dead_usec + OVERDUE_USEC ? CLEANUP_OVERDUE
-                                                                             : CLEANUP_EXPECTED;
+        return start->cleanup == CLEANUP_OVERDUE || is_overdue(start) ? CLEANUP_OVERDUE : CLEANUP_EXPECTED;
 }
 
 static bool is_renewal_due(const Start *start, const StartLease *lease) {
@@ -163,13 +155,11 @@ static bool is_renewal_due(const Start *start, const StartLease *lease) {
                expiry_usec + RENEW_USEC <= now_usec + START_LOCK_USEC;
 }
 
-/* libvirt may still be working for a starter that has died, and a daemon that has just started has yet to find the dead instance. Those locks
- * are left to expire. */
+/* libvirt may still be working for a starter that has died, so that lock is left to expire. */
 static void update_start(Start *start) {
         const StartLease lease = start_lease_read(DIR_LEASES, start->request.uuid);
-        bool was_overdue = start->cleanup == CLEANUP_OVERDUE;
 
-        start->cleanup = find_cleanup(start);
+        start->cleanup = follow_cleanup(start);
         if ((lease.is_held && lease.expiry_usec != 0) || start->cleanup == CLEANUP_OVERDUE) {
                 start->is_locking = true;
                 if (is_renewal_due(start, &lease))
@@ -177,7 +167,7 @@ static void update_start(Start *start) {
                 return;
         }
         start->renewal = absence_free(start->renewal);
-        if (start->is_locking && !lease.exists && !(was_overdue && qemu_has_left_files(start->request.name)))
+        if (start->is_locking && !lease.exists)
                 release(start);
         start->is_locking = false;
         if (start->cleanup == CLEANUP_NONE)
@@ -238,32 +228,42 @@ static int on_lease(sd_event_source *s, const struct inotify_event *event, void 
         return 0;
 }
 
-static void watch_leases(StartLocks *locks) {
-        int r = sd_event_add_inotify(locks->hosts->dispatcher->event, &locks->watch,
-                state_dir_path(DIR_LEASES), IN_MODIFY | IN_DELETE, on_lease, locks);
+static void expect_cleanup(StartLocks *locks, const char *uuid) {
+        Start *start = relabel_is_pending(uuid) ? add_start(locks, uuid) : NULL;
 
-        if (r < 0)
-                log_warning_errno(r, "Failed to watch " GATE_LEASE_DIR
-                                     ": %m. The lock of a slow start will be renewed late.");
-}
-
-void start_locks_expect_cleanup(StartLocks *locks, const char *uuid) {
-        Start *start = relabel_is_noted(uuid) ? add_start(locks, uuid) : NULL;
-
-        if (!start)
+        if (!start || start->cleanup != CLEANUP_NONE)
                 return;
-        /* A kill of a domain that is dead already ends nothing. */
-        if (!qemu_has_left_files(start->request.name))
-                start->kill_usec = now_boottime();
+        start->cleanup = CLEANUP_EXPECTED;
+        start->overdue_usec = now_boottime() + OVERDUE_USEC;
         event_arm(locks->timer, 0);
 }
 
-void start_locks_poll(StartLocks *locks) {
-        _cleanup_listing_ StateListing intents = state_list(DIR_INTENTS);
+/* Every fence of a domain of this host queues an image job before its reply, also that of a guest that has crashed. */
+static int on_fence(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        if (event->len > 0)
+                expect_cleanup(userdata, event->name);
+        return 0;
+}
 
-        for (const char *uuid; (uuid = state_next(&intents));)
-                if (relabel_is_noted(uuid))
-                        (void) add_start(locks, uuid);
+/* Those that an earlier executor has left. */
+static void find_cleanups(StartLocks *locks) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_RELABELLED);
+
+        for (const char *uuid; (uuid = state_next(&listing));)
+                expect_cleanup(locks, uuid);
+}
+
+static void watch(StartLocks *locks, sd_event_source **source, StateDir dir, uint32_t mask,
+        sd_event_inotify_handler_t handler) {
+        int r = sd_event_add_inotify(
+                locks->hosts->dispatcher->event, source, state_dir_path(dir), mask, handler, locks);
+
+        if (r < 0)
+                log_warning_errno(r, "Failed to watch %s: %m. Start locks may be late or missing.",
+                        state_dir_path(dir));
+}
+
+void start_locks_poll(StartLocks *locks) {
         event_arm(locks->timer, 0);
 }
 
@@ -276,7 +276,9 @@ int start_locks_new(Hosts *hosts, StartLocks **ret) {
         int r = event_add_timer(hosts->dispatcher->event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
         if (r < 0)
                 return r;
-        watch_leases(locks);
+        watch(locks, &locks->lease_watch, DIR_LEASES, IN_MODIFY | IN_DELETE, on_lease);
+        watch(locks, &locks->fence_watch, DIR_IMAGE_JOBS, IN_CREATE | IN_MOVED_TO, on_fence);
+        find_cleanups(locks);
         *ret = TAKE(locks, NULL);
         return 0;
 }
@@ -289,7 +291,8 @@ StartLocks *start_locks_free(StartLocks *locks) {
                 start_free(start);
         }
         sd_event_source_disable_unref(locks->timer);
-        sd_event_source_disable_unref(locks->watch);
+        sd_event_source_disable_unref(locks->lease_watch);
+        sd_event_source_disable_unref(locks->fence_watch);
         free(locks);
         return NULL;
 }

@@ -15,5 +15,5 @@ typedef enum LockStage {
 /* For the executor, each time that it looks at libvirt after the end of the lock. */
 LockStage lock_after_look(LockStage stage, bool may_have_start);
 
-/* For the hook, which can tell only the first three stages. is_ours: the start is that of fenced-gate. */
+/* For the hook. is_ours: the start is that of fenced-gate. */
 bool lock_refuses_start(LockStage stage, bool is_ours);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "gate/start-lock.h"
-#include "gate/lock-rule.h"
 #include "state/files.h"
 
 #include <fcntl.h>
@@ -49,12 +48,16 @@ uint64_t start_lock_time(const char *uuid) {
                        : LONG_AGO_USEC;
 }
 
-static bool is_unexpired(uint64_t taken_usec) {
-        return taken_usec != 0 && now_boottime() - taken_usec < START_LOCK_USEC;
+LockStage start_lock_stage(const char *uuid) {
+        uint64_t taken_usec = start_lock_time(uuid);
+
+        if (taken_usec == 0)
+                return LOCK_GONE;
+        return now_boottime() - taken_usec < START_LOCK_USEC ? LOCK_HELD : LOCK_ENDED;
 }
 
 bool start_lock_is_held(const char *uuid) {
-        return is_unexpired(start_lock_time(uuid));
+        return start_lock_stage(uuid) == LOCK_HELD;
 }
 
 void start_lock_remove(const char *uuid, uint64_t until_usec) {
@@ -62,15 +65,6 @@ void start_lock_remove(const char *uuid, uint64_t until_usec) {
 
         if (start_lock_time(uuid) <= until_usec)
                 (void) state_remove(DIR_INTENTS, lock_name(uuid, name));
-}
-
-bool start_lock_refuses_start(const char *uuid) {
-        uint64_t taken_usec = start_lock_time(uuid);
-        LockStage stage = taken_usec == 0 ? LOCK_GONE : is_unexpired(taken_usec) ? LOCK_HELD : LOCK_ENDED;
-
-        if (stage == LOCK_ENDED)
-                start_lock_remove(uuid, taken_usec);
-        return lock_refuses_start(stage, start_lease_read(DIR_LEASES, uuid).is_held);
 }
 
 void start_lock_restore(const char *uuid, uint64_t usec) {

@@ -7,6 +7,7 @@
  * The site's scripts run before the hook, so a start that began under the lock can reach the hook at any later time. The file therefore
  * outlasts the lock, until the executor has seen libvirt without such a script (peers/granted-locks.h). Times are CLOCK_BOOTTIME. */
 
+#include "gate/lock-rule.h"
 #include "protocol/wire.h"
 #include "state/directories.h"
 
@@ -23,9 +24,8 @@ uint64_t start_lock_time(const char *uuid);
 void start_lock_restore(const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
 void start_lock_remove(const char *uuid, uint64_t until_usec);
-/* True if the hook is to refuse the start that it is preparing. A lock that has expired refuses only one start, and none that fenced-gate
- * makes, since that has asked the other hosts. */
-bool start_lock_refuses_start(const char *uuid);
+/* For the hook, which cannot tell LOCK_QUIET from LOCK_ENDED, nor a lock that was released from one that is held. */
+LockStage start_lock_stage(const char *uuid);
 /* True if this file of DIR_INTENTS is a lock. */
 bool start_lock_parse_name(const char *name, char ret_uuid[static WIRE_UUID_SIZE + 1]);
 

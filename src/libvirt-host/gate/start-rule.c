@@ -65,7 +65,8 @@ static const struct {
                 "libvirt has not started it within a minute of its first refusal." },
         [START_CAUSE_KILLED] = { START_IS_GIVEN_UP,
                 "its new QEMU was ended during the start, as by virsh destroy." },
-        [START_CAUSE_REVERTED] = { START_IS_GIVEN_UP, "it was reverted to a snapshot after its fence." },
+        [START_CAUSE_REVERTED] = { START_IS_GIVEN_UP,
+                "it seems to have been reverted since: its definition and an earlier snapshot have changed." },
 };
 
 StartCauseClass start_cause_class(StartCause cause) {

@@ -86,17 +86,10 @@ static bool may_be_hook(const ProcessStat *stat, const HookSearch *search) {
                stat->started_usec >= search->after_usec && stat->started_usec <= search->until_usec;
 }
 
-static ssize_t read_arguments(DIR *proc, pid_t pid, char ret[static PATH_MAX]) {
-        char path[sizeof("/cmdline") + 16];
-
-        (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-        return read_file(dirfd(proc), path, 0, ret, PATH_MAX);
-}
-
 /* Returns the PID of such a hook, 0 if there is none, or a negative errno. */
 static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
         _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
-        char arguments[PATH_MAX];
+        char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
         ProcessStat stat;
         pid_t pid = 0;
         int r = -ENOENT;
@@ -104,7 +97,8 @@ static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
         while (dir && (r = process_next(dir, &pid)) > 0) {
                 if (process_stat(dirfd(dir), pid, &stat) >= 0 && !may_be_hook(&stat, search))
                         continue;
-                ssize_t n = read_arguments(dir, pid, arguments);
+                (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
+                ssize_t n = read_file(dirfd(dir), path, 0, arguments, sizeof(arguments));
                 if (n > 0 && is_hook(arguments, (size_t) n, qemu->name, search->operations) &&
                         memmem(arguments, (size_t) n, search->path, strlen(search->path)))
                         return pid;
@@ -117,28 +111,20 @@ bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations) {
         return find_hook(qemu, &(HookSearch){ operations, qemu_daemon_pid(), 0, UINT64_MAX, "" }) != 0;
 }
 
-static bool is_other_hook(const char *arguments, size_t size, const char *name) {
-        return is_hook(arguments, size, "", HOOKS_ALL) &&
-               !is_hook(arguments, size, name, HOOKS_BEFORE_START);
-}
-
-/* QEMU and its helpers are no children of the daemon. A script that has exited counts until libvirt has gone on. */
-bool qemu_may_prepare_start(const QemuDomain *qemu) {
-        _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
+/* QEMU and its helpers are no children of the daemon, and libvirt holds no lock while libvirt_iohelper copies a guest's memory. A script that
+ * has exited counts until libvirt has gone on. */
+bool qemu_may_delay_start(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         pid_t daemon = qemu_daemon_pid(), pid = 0;
-        char arguments[PATH_MAX];
         ProcessStat stat;
         int r = -ENOENT;
 
         if (daemon == 0)
                 return false;
-        while (dir && (r = process_next(dir, &pid)) > 0) {
-                if (process_stat(dirfd(dir), pid, &stat) < 0 || stat.parent != daemon)
-                        continue;
-                ssize_t n = read_arguments(dir, pid, arguments);
-                if (n <= 0 || !is_other_hook(arguments, (size_t) n, qemu->name))
+        while (dir && (r = process_next(dir, &pid)) > 0)
+                if (process_stat(dirfd(dir), pid, &stat) >= 0 && stat.parent == daemon &&
+                        !starts_with(stat.comm, "libvirt_iohelp"))
                         return true;
-        }
         return r < 0;
 }
 

@@ -23,9 +23,9 @@ typedef enum HookOperations {
 /* True if libvirt may be waiting for such a hook script of the domain. Without a name: of any. */
 bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
 
-/* False only if libvirt waits for no script that could precede a start of the domain. A script that ends in "exec" loses its arguments, so
- * every child of the daemon counts unless those show that it is another hook. */
-bool qemu_may_prepare_start(const QemuDomain *qemu);
+/* False only if libvirt waits for no program that could delay a start. A script that ends in "exec" loses its arguments, and a start can be
+ * queued behind a script for any other domain. */
+bool qemu_may_delay_start(void);
 
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);

@@ -2,6 +2,7 @@
 
 #include "qemu/relabel.h"
 
+#include "qemu/domain-lock.h"
 #include "qemu/qemu-conf.h"
 #include "state/files.h"
 
@@ -19,10 +20,29 @@ bool libvirt_restores_owners(void) {
         return qemu_conf_read(&conf) < 0 || qemu_conf_number(conf, "dynamic_ownership", 1) != 0;
 }
 
-int relabel_note(const char *uuid, bool has_shared_image) {
-        return has_shared_image ? state_touch(DIR_RELABELLED, uuid, 0) : state_remove(DIR_RELABELLED, uuid);
+/* The file has the domain's name. */
+int relabel_note(const QemuDomain *qemu, bool has_shared_image) {
+        return has_shared_image ? state_write(DIR_RELABELLED, qemu->uuid, qemu->name, 0)
+                                : state_remove(DIR_RELABELLED, qemu->uuid);
 }
 
 bool relabel_is_noted(const char *uuid) {
         return state_exists(DIR_RELABELLED, uuid);
+}
+
+bool relabel_is_pending(const char *uuid) {
+        _cleanup_free_ char *name = state_text(DIR_RELABELLED, uuid);
+
+        return name && qemu_has_left_files(name);
+}
+
+bool relabel_find_pending(char ret_uuid[static WIRE_UUID_SIZE + 1]) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_RELABELLED);
+
+        for (const char *uuid; (uuid = state_next(&listing));)
+                if (relabel_is_pending(uuid)) {
+                        copy_string_sized(ret_uuid, WIRE_UUID_SIZE + 1, uuid);
+                        return true;
+                }
+        return false;
 }

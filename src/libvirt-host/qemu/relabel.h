@@ -5,6 +5,8 @@
  * clean-up takes the image from an instance on another host. */
 
 #include "basic/xml.h"
+#include "protocol/wire.h"
+#include "qemu/pid-file.h"
 
 /* The <source> elements of those images, in a definition or a status. domain: may be NULL. */
 xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
@@ -12,5 +14,9 @@ xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
 bool libvirt_restores_owners(void);
 
 /* Whether the domain's instance on this host has such an image on a shared file system. Root notes that, and every user can read it. */
-int relabel_note(const char *uuid, bool has_shared_image);
+int relabel_note(const QemuDomain *qemu, bool has_shared_image);
 bool relabel_is_noted(const char *uuid);
+/* True if that instance has exited, and libvirt has yet to clean up. Its status file goes only after the labels are restored. */
+bool relabel_is_pending(const char *uuid);
+/* Finds a domain for which that is so. */
+bool relabel_find_pending(char ret_uuid[static WIRE_UUID_SIZE + 1]);

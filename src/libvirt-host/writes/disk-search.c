@@ -397,7 +397,7 @@ static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid
                 is_relabelled = is_relabelled || (search.is_shared_image && is_restored(source));
         }
         if (qemu_pid > 0)
-                (void) relabel_note(qemu->uuid, is_relabelled && libvirt_restores_owners());
+                (void) relabel_note(qemu, is_relabelled && libvirt_restores_owners());
         if (passed && search.may_halt)
                 add_passed_device(&search, passed);
         search_end(&search.storage);

@@ -43,6 +43,25 @@ Test(hook, the_lock_of_a_peer_refuses_a_start_until_the_domain_migrates_here) {
         cr_expect_eq(hook_call("prepare", "begin").status, 0);
 }
 
+Test(hook, an_expired_lock_refuses_every_start_on_a_connected_host_but_ours) {
+        const HeldStart held = open_reboot();
+
+        start_lock_restore(WEB_UUID, now_boottime() - START_LOCK_USEC);
+        cr_expect_eq(hook_call("prepare", "begin").status, 0, "a single host");
+        host_connect("db");
+        for (int i = 0; i < 2; i++) {
+                const HookResult result = hook_call("prepare", "begin");
+
+                cr_expect_eq(result.status, HOOK_LOCKED);
+                cr_expect(strstr(result.errors, "rm " INTENT_LOG_DIR "/" WEB_UUID START_LOCK_SUFFIX), "%s",
+                        result.errors);
+        }
+        cr_assert_eq(held_add(&held), 0);
+        _cleanup_close_ int lease = start_lease_begin(DIR_LEASES, WEB_UUID, 0);
+        cr_assert_geq(lease, 0);
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+}
+
 /* A listener whose queue is full. */
 static void stall_journal(void) {
         const struct sockaddr_un address = { AF_UNIX, JOURNAL_STREAM };

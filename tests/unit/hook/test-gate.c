@@ -120,26 +120,6 @@ Test(gate, a_removal_keeps_the_lock_of_a_later_start, .init = set_up, .fini = sc
         cr_expect_not(start_lock_is_held(UUID));
 }
 
-Test(gate, a_lock_that_has_expired_refuses_one_start_unless_that_is_ours, .init = set_up,
-        .fini = scratch_tear_down) {
-        uint64_t expired_usec = now_boottime() - START_LOCK_USEC;
-
-        cr_expect_not(start_lock_refuses_start(UUID), "there was no lock");
-        cr_assert_eq(start_lock_take(UUID), 0);
-        cr_expect(start_lock_refuses_start(UUID) && start_lock_refuses_start(UUID));
-
-        start_lock_restore(UUID, expired_usec);
-        cr_expect_not(start_lock_is_held(UUID));
-        cr_expect(start_lock_refuses_start(UUID));
-        cr_expect_not(start_lock_refuses_start(UUID), "the next start");
-
-        start_lock_restore(UUID, expired_usec);
-        _cleanup_close_ int lease = start_lease_begin(DIR_LEASES, UUID, 0);
-        cr_assert_geq(lease, 0);
-        cr_expect_not(start_lock_refuses_start(UUID));
-        cr_expect_eq(start_lock_time(UUID), 0);
-}
-
 Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = set_up, .fini = scratch_tear_down) {
         cr_assert_eq(start_lock_take(UUID), 0);
         uint64_t earlier_usec = start_lock_time(UUID) - USEC_PER_SEC;
