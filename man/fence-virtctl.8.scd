@@ -367,8 +367,9 @@ Access: key:web may no longer fence web3.
 	It uses this host's power devices for that host, in their order, also those without *--may-power-off*. It succeeds once the
 	host's guests count as off on the evidence of a device. The host stays off.
 
-	It refuses a host that is _up_. Without *--force*, it also refuses if this host is in maintenance, has lost corosync or the broker, or lacks a majority,
-	because the other host may then be in service. See "By an operator" in *fenced-power*(8).
+	It refuses a host that is _up_. Without *--force*, it also refuses one that may be in service. That is so if its fence-virt does not answer, but it is
+	a member of corosync or, with AMQP, is connected to the broker or answers the probe outside a maintenance. It is also so if this host is in maintenance,
+	has lost corosync or the broker, or lacks a majority. See "By an operator" in *fenced-power*(8).
 
 *host* _NAME_ power-on
 	Switch a host on through its power devices. The command refuses until a confirmation that lasts only ten minutes has expired.
@@ -406,7 +407,8 @@ Access: key:web may no longer fence web3.
 	*--all-hosts* saves the device on every host but _NAME_, and also works with *--remove*.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
-	the host runs guests, unless *--force* is given. The host may be in maintenance, which its boot then ends. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
+	the host runs guests, unless *--force* is given. The host may be in maintenance, which its boot then ends. It then does not report its
+	guests, so check that it runs none, and give *--force*. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
 	only to choose between two.
 
 *host* _NAME_ power --new-password [--all-hosts] [--dry-run] [_AGENT_]

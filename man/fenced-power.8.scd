@@ -85,6 +85,7 @@ Two kinds of device do not say clearly that they have refused the login:
 passed that test, it is used, but the status calls it _untested_. The status does so again after the device has refused a power-off.
 
 The host must be up or in maintenance. The test ends when the host has booted and rejoined, so it also ends a maintenance.
+A host in maintenance can run guests that are in no group, and does not report them, so its test needs *--force*.
 
 A device without a UUID, such as a PDU, is not used at all before the test. It needs a new test after any change but that of its
 password. Name the outlets of all power supplies of the host, as in _plug=3,4_.
@@ -157,7 +158,8 @@ host is off.
 ## By an operator
 
 *fence-virtctl host* _NAME_ *power-off* cuts the power of a host that is not in service: one that hangs, is stalled or cut off, or is in maintenance. It
-needs neither a request nor _MayPowerOff=yes_, and ignores a pause, the delays above and any sign of life. It uses only a device that has been verified
+needs neither a request nor _MayPowerOff=yes_, and ignores a pause, the delays above and any sign of life. A host whose fence-virt is merely stopped
+needs *--force*; see *fence-virtctl*(8). The command uses only a device that has been verified
 and is not disabled. If the first device fails, it tries the second.
 
 The command waits for this host's turn, which takes up to half a minute, so that a split does not power both hosts off. It does not wait if the host is in

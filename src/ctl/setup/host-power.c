@@ -344,6 +344,29 @@ static void report_device(
         report_advice(t, "  fence-virtctl host %s power --test-by-power-off %s", host, a->agent);
 }
 
+/* A host in maintenance may have been shut down, so its silence does not show that the device or the probe is wrong. */
+static int verify_device(
+        Transaction *t, const PeerDescription *peer, const Candidate *c, const char *text, PowerReply *ret) {
+        const char *host = peer->job.host;
+        int r = power_job_verify(t, &peer->job, text, ret);
+
+        if (r >= 0 || peer->maintenance_boot == 0 || ret->power == DEVICE_UNKNOWN ||
+                ret->probe == PROBE_ANSWERED)
+                return r;
+        if (ret->power == DEVICE_ON)
+                return transaction_fail(t,
+                        "%s is in maintenance, and may be shut down or booting. Repeat this command when it is running. If it is: %s",
+                        host, ret->message);
+        if (!c->is_same || peer->trusted[c->index] == 0)
+                return transaction_fail(t,
+                        "%s is off, and the test needs it running. Switch it on by hand, and repeat this command when it has booted",
+                        host);
+        _cleanup_free_ char *word = shell_quote(host);
+        return transaction_fail(t,
+                "%s is off, and the test needs it running. Run \"fence-virtctl host %s power-on\", and repeat this command when it has booted",
+                host, word);
+}
+
 static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, const char *settings) {
         PowerReply reading = {};
         PeerDescription peer = {};
@@ -364,7 +387,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
                 return r;
         _cleanup_free_ char *tried = format_candidate(&c),
                             *alone = must(power_conf_replace("", NULL, tried));
-        r = power_job_verify(t, &peer.job, alone, &reading);
+        r = verify_device(t, &peer, &c, alone, &reading);
         if (r < 0)
                 return r;
         r = a->flags.test ? test_device(t, a, &peer, alone, &c, &reading) : 0;

@@ -6,6 +6,10 @@
 #include "ipc/host-command.h"
 #include "setup/transaction.h"
 
+/* Takes the peer's name. Its inventory is then from before the maintenance. */
+#define UNREPORTED_GUESTS_FORMAT \
+        "%s is in maintenance and does not report its guests, but those that are in no group may run."
+
 /* name: anything that names a host in "fence-virtctl host". */
 int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret);
 /* The same for a peer that must be up, and have declared a system UUID. Waits a little for that. For the real test, the peer may also be in

@@ -85,22 +85,29 @@ static int send_on(Switch *s, uint32_t device, PowerReply *ret) {
 
 /* Off */
 
-static SwitchFlags flags_of(const Switch *s) {
-        return s->options->force ? SWITCH_FORCE : 0;
+static SwitchFlags flags_of(const Switch *s, const PowerReply *reading) {
+        return (s->options->force ? SWITCH_FORCE : 0) |
+               (reading && reading->probe == PROBE_ANSWERED ? SWITCH_PEER_ANSWERS : 0);
 }
 
-static int ask_operator(Switch *s, const PowerReply *reading, const char *doubt) {
+static int ask_operator(Switch *s, const PowerReply *reading) {
         const char *host = s->peer.job.host;
         int n_guests = inventory_count_running(s->peer.node);
         _cleanup_free_ char *answer = NULL;
+        HostReply doubt;
 
         if (s->options->confirmed || TAKE(s->was_accepted, true))
                 return 0;
-        if (*doubt)
-                log_notice("%s", doubt);
+        int r = power_peer_step(&s->t, HOST_MAY_SWITCH_OFF, flags_of(s, reading), host, &doubt);
+        if (r < 0)
+                return r;
+        if (doubt.text[0])
+                log_notice("%s", doubt.text);
         if (reading->probe == PROBE_ANSWERED)
                 log_notice("%s answers on the network, so its kernel is running.", host);
-        if (n_guests > 0)
+        if (s->peer.maintenance_boot != 0)
+                log_notice(UNREPORTED_GUESTS_FORMAT " To see them, run there: virsh list", host);
+        else if (n_guests > 0)
                 log_notice("It ran %d guest%s when it last reported.", n_guests, n_guests == 1 ? "" : "s");
         (void) fprintf(stderr,
                 "This cuts the power of %s, which stops all its guests. Type its name to go on: ", host);
@@ -132,7 +139,7 @@ static int take_turn(Switch *s, const PowerReply *reading, uint64_t *ret_send_by
         bool is_slow = power_shortest_turn(reading->command_msec, 0) >
                        s->peer.send_usec * TURN_PARTS / TURN_SEND_PARTS;
         HostReply turn;
-        int r = power_peer_step(&s->t, HOST_TAKE_TURN, flags_of(s) | (is_slow ? SWITCH_IS_SLOW : 0),
+        int r = power_peer_step(&s->t, HOST_TAKE_TURN, flags_of(s, reading) | (is_slow ? SWITCH_IS_SLOW : 0),
                 s->peer.job.host, &turn);
 
         if (r < 0)
@@ -142,7 +149,7 @@ static int take_turn(Switch *s, const PowerReply *reading, uint64_t *ret_send_by
 }
 
 /* Returns 1 if the device says "off", and the host does not answer. */
-static int cut_power(Switch *s, uint32_t device, const char *doubt) {
+static int cut_power(Switch *s, uint32_t device) {
         PowerJob job = s->peer.job;
         PowerReply reading, off;
         int r = read_device(s, device, &reading);
@@ -155,7 +162,7 @@ static int cut_power(Switch *s, uint32_t device, const char *doubt) {
                 add_line(&s->report, "%s is already off, according to %s.", job.host, reading.agent);
                 return 1;
         }
-        r = ask_operator(s, &reading, doubt);
+        r = ask_operator(s, &reading);
         if (r < 0)
                 return r;
         r = take_turn(s, &reading, &job.send_by_usec);
@@ -204,11 +211,11 @@ static int await_evidence(Switch *s) {
 
 static int switch_off(Switch *s) {
         const char *host = s->peer.job.host;
-        HostReply doubt;
-        int r = power_peer_step(&s->t, HOST_MAY_SWITCH_OFF, flags_of(s), host, &doubt);
+        HostReply reply;
+        int r = power_peer_step(&s->t, HOST_MAY_SWITCH_OFF, flags_of(s, NULL), host, &reply);
 
         for (uint32_t device = 0; r == 0 && device < POWER_DEVICES_MAX; device++)
-                r = cut_power(s, device, doubt.text);
+                r = cut_power(s, device);
         if (r != 0)
                 return r < 0 ? r : await_evidence(s);
         if (!s->failures)

@@ -11,9 +11,15 @@
 #define RETURN_USEC    (20 * 60 * USEC_PER_SEC)
 #define TEST_POLL_USEC (500 * USEC_PER_MSEC)
 
-static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
-        int n = inventory_count_running(node);
+static int refuse_guests(Transaction *t, const PeerDescription *peer) {
+        const char *host = peer->job.host;
+        int n = inventory_count_running(peer->node);
 
+        if (peer->maintenance_boot != 0)
+                return transaction_fail(t,
+                        UNREPORTED_GUESTS_FORMAT
+                        " The test would stop them. Check with \"virsh list\" there that it runs none, and add --force",
+                        host);
         if (n < 0)
                 return transaction_fail(t,
                         "The test would cut the power of %s, whose guests are not known here. Check that it runs none, and add --force",
@@ -125,7 +131,7 @@ int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured) 
         const char *host = test->peer->job.host;
         PowerReply off = {};
         HostReply check;
-        int r = test->force ? 0 : refuse_guests(t, host, test->peer->node);
+        int r = test->force ? 0 : refuse_guests(t, test->peer);
 
         if (r < 0)
                 return r;

@@ -21,20 +21,29 @@
 
 enum { TIMEOUT_SEC = 10 };
 
-static bool parse_command(char **operands, size_t n, HostCommand *ret) {
-        static const char *const verbs[] = {
-                [HOST_OFF] = "confirm-off", [HOST_UNKNOWN] = "unknown", [HOST_FORGET] = "forget"
-        };
+typedef struct Action {
+        const char *name;
+        const char *options; /* those that it takes besides --json, each between spaces */
+        HostVerb verb; /* 0 for those of setup/ */
+} Action;
 
-        *ret = (HostCommand){ .verb = HOST_LIST };
-        for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
-                if (streq(operands[1], verbs[verb])) {
-                        ret->verb = verb;
-                        COPY_STRING(ret->operand, operands[0]);
-                        COPY_STRING(ret->user, operator_name());
-                        return true;
-                }
-        return n == 0;
+static const Action list_action = { "", "", HOST_LIST };
+static const Action actions[] = {
+        { "confirm-off", " force ", HOST_OFF },
+        { "unknown", "", HOST_UNKNOWN },
+        { "forget", "", HOST_FORGET },
+        { "power-off", " force yes " },
+        { "power-on", "" },
+        { "power",
+                " may-power-off probe test-by-power-off force new-password all-hosts remove cancel dry-run " },
+        {},
+};
+
+static const Action *find_action(const char *word) {
+        for (const Action *action = actions; action->name; action++)
+                if (streq(action->name, word))
+                        return action;
+        return NULL;
 }
 
 static int list_as_json(void) {
@@ -140,22 +149,72 @@ static int send_command(const HostCommand *command, bool force, bool json) {
         return EXIT_SUCCESS;
 }
 
-/* A guessed verb must do neither: one cuts the power, and the other only asserts that it is cut. */
-static int refuse_verb(const char *name, const char *verb) {
-        _cleanup_free_ char *word = shell_quote(name);
+/* "power off" and the like, with a state or an operation in place of the agent. */
+static bool is_two_word_guess(char **operands, size_t n) {
+        static const char *const words[] = { "off", "on", "down", "up", "reboot", "reset", "cycle", NULL };
 
-        log_error("Unknown verb \"%s\". Nothing was changed.", verb);
+        for (const char *const *word = words; n == 3 && streq(operands[1], "power") && *word; word++)
+                if (streq(operands[2], *word))
+                        return true;
+        return false;
+}
+
+static bool is_peer(const char *name) {
+        HostCommand command = { .verb = HOST_DESCRIBE };
+        HostReply reply;
+
+        COPY_STRING(command.name, name);
+        return has_peer_socket() && host_command(&command, 1, &reply) >= 0 && reply.error == 0;
+}
+
+/* A guessed verb must do nothing: one real verb cuts the power, and another only asserts that it is cut. Any of the first operands may be
+ * the host, so a command is printed only for one that the executor knows. */
+static int refuse_verb(char **operands, size_t n) {
+        size_t n_candidates = n < 3 ? n : 3, i = 0;
+
+        while (i < n_candidates && !is_peer(operands[i]))
+                i++;
+        if (i == n_candidates) {
+                log_error(
+                        "Expected the name of another host, and then power-off, power-on, confirm-off or another verb. Nothing was changed.");
+                log_error("To list the hosts, run: fence-virtctl host");
+                log_error("For the verbs, see fence-virtctl host --help.");
+                return EXIT_USAGE;
+        }
+        _cleanup_free_ char *word = shell_quote(operands[i]);
+        if (i == 1 && find_action(operands[0])) {
+                log_error("The host comes before the verb. Nothing was changed.");
+                log_error("Begin the command with: fence-virtctl host %s %s", word, operands[0]);
+                return EXIT_USAGE;
+        }
+        if (i > 0 || n == 1)
+                log_error("Expected the host, and then a verb. Nothing was changed.");
+        else if (is_two_word_guess(operands, n))
+                log_error("Unknown verb \"power %s\". Nothing was changed.", operands[2]);
+        else
+                log_error("Unknown verb \"%s\". Nothing was changed.", operands[1]);
         log_error("To cut the power of %s through its power device, run: fence-virtctl host %s power-off",
-                name, word);
+                operands[i], word);
+        log_error("To switch it on, run: fence-virtctl host %s power-on", word);
         log_error("If you have seen that it has no power, run: fence-virtctl host %s confirm-off", word);
         log_error("For the other verbs, see fence-virtctl host --help.");
         return EXIT_USAGE;
 }
 
+static const Option *find_misplaced_option(const Option *options, const Action *action) {
+        for (const Option *option = options; option->name; option++) {
+                _cleanup_free_ char *word = text_format(" %s ", option->name);
+                bool is_given = option->flag ? *option->flag : *option->string != NULL;
+
+                if (is_given && !streq(option->name, "json") && !strstr(action->options, word))
+                        return option;
+        }
+        return NULL;
+}
+
 int verb_host(int argc, char *argv[]) {
         PowerOptions power = { .argc = argc, .argv = argv };
         bool confirmed = false;
-        HostCommand command;
         const Option options[] = {
                 { "may-power-off", NULL, "also power the host off when it hangs, which stops all its guests",
                         .flag = &power.may_power_off },
@@ -166,7 +225,7 @@ int verb_host(int argc, char *argv[]) {
                         "really power the host off and on now, which proves the device; a PDU needs this",
                         .flag = &power.test },
                 { "force", NULL,
-                        "test although it runs guests; power-off without a majority; confirm-off against the evidence",
+                        "test although it may run guests; power-off although it may be in service; confirm-off against the evidence",
                         .flag = &power.force },
                 { "yes", NULL, "power-off without the question", .flag = &confirmed },
                 { "new-password", NULL, "change only the password of the saved device",
@@ -200,27 +259,28 @@ int verb_host(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        const char *verb = n >= 2 ? operands[1] : "";
-        bool switches_off = streq(verb, "power-off");
-        if (confirmed && !switches_off)
-                return options_usage_error(&syntax);
-        if (n == 3 && streq(verb, "power") && streq(operands[2], "off"))
-                return refuse_verb(operands[0], "power off");
-        if (streq(verb, "power"))
+        const Action *action = n == 0 ? &list_action : n >= 2 ? find_action(operands[1]) : NULL;
+        if (!action || is_two_word_guess(operands, n))
+                return refuse_verb(operands, n);
+        const Option *misplaced = find_misplaced_option(options, action);
+        if (misplaced)
+                return options_error(&syntax, "--%s does not apply to %s.", misplaced->name,
+                        n == 0 ? "the list of hosts" : action->name);
+        if (streq(action->name, "power"))
                 return host_power(&power, operands[0], operands + 2);
-        bool has_power_options = power.may_power_off || power.probe || power.test || power.all_hosts ||
-                                 power.remove || power.cancel || power.dry_run || power.new_password;
-        if (has_power_options || (n != 0 && n != 2))
-                return options_usage_error(&syntax);
+        if (n > 2)
+                return options_error(
+                        &syntax, "%s takes one host, and nothing after the verb.", action->name);
         const SwitchOptions switching = { power.json, power.force, confirmed };
-        if (switches_off)
+        if (streq(action->name, "power-off"))
                 return host_switch_off(operands[0], &switching);
-        if (streq(verb, "power-on"))
-                return power.force ? options_usage_error(&syntax) : host_switch_on(operands[0], &switching);
-        if (!parse_command(operands, n, &command))
-                return refuse_verb(operands[0], verb);
-        if (power.force && command.verb != HOST_OFF)
-                return options_usage_error(&syntax);
+        if (streq(action->name, "power-on"))
+                return host_switch_on(operands[0], &switching);
+        HostCommand command = { .verb = action->verb };
+        if (n > 0) {
+                COPY_STRING(command.operand, operands[0]);
+                COPY_STRING(command.user, operator_name());
+        }
         return send_command(&command, power.force, power.json);
 }
 

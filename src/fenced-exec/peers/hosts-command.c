@@ -149,18 +149,34 @@ static int withdraw_evidence(Peer *p, FILE *f) {
         return print_reply(f, 0, "%s does not count as down any more.", h->name);
 }
 
+/* A host whose fence-virt is stopped still runs its guests. The broker knows only the executors, so the probe stands in for the membership. */
+static const char *find_sign_of_service(const Peer *p, SwitchFlags flags) {
+        const HostState *h = peer_state(p);
+
+        if (p->hosts->paths->outage)
+                return host_is_running(h) ? "is in the cluster" : NULL;
+        if (host_is_running(h))
+                return "is connected to the broker";
+        return flags & SWITCH_PEER_ANSWERS && !host_is_in_maintenance(h) ? "answers on the network" : NULL;
+}
+
 static int refuse_power_off(const Peer *p, SwitchFlags flags, FILE *f) {
         const Hosts *hosts = p->hosts;
         const char *name = peer_state(p)->name;
 
-        if (!peer_backend(p)->unresponsive) {
+        if (host_is_running(peer_state(p)))
                 peer_write(p->host, MESSAGE_PING, &(PeerCall){}, NULL, NULL); /* see refuse_running() */
+        if (!peer_backend(p)->unresponsive)
                 return print_reply(f, EBUSY,
                         "Command refused: %s is in service. Move its guests away, and shut it down there. If it has just hung, try again in half a minute.",
                         name);
-        }
         if (flags & SWITCH_FORCE)
                 return 0;
+        const char *sign = find_sign_of_service(p, flags);
+        if (sign)
+                return print_reply(f, EBUSY,
+                        "Command refused: the fence-virt of %s does not answer, but that host %s, so its guests may be in service. For the cure, run fence-virtctl there. To cut the power nevertheless, add --force.",
+                        name, sign);
         if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE || !hosts_transport_is_up(hosts))
                 return print_reply(f, ENOTCONN,
                         "Command refused: this host is out of service itself, so it cannot tell whether %s is in service. For the cure, run fence-virtctl. To cut the power nevertheless, add --force.",
@@ -175,6 +191,9 @@ static int refuse_power_off(const Peer *p, SwitchFlags flags, FILE *f) {
 static int may_switch_off(const Peer *p, SwitchFlags flags, FILE *f) {
         int error = refuse_power_off(p, flags, f);
 
+        /* A host that has just hung is a member until corosync notices that. */
+        if (error == EBUSY && peer_backend(p)->unresponsive && host_is_running(peer_state(p)))
+                return EAGAIN;
         if (error == 0 && p->hosts->paths->outage && !p->hosts->states.quorate &&
                 !host_is_in_maintenance(peer_state(p)))
                 (void) fputs("This host has no quorum, so the fault may be its own.", f);

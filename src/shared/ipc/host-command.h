@@ -34,8 +34,9 @@ typedef enum HostVerb {
 } HostVerb;
 
 typedef enum SwitchFlags {
-        SWITCH_FORCE = 1 << 0, /* although this host cannot tell whether the peer is in service */
+        SWITCH_FORCE = 1 << 0, /* although the peer may be in service */
         SWITCH_IS_SLOW = 1 << 1, /* the device cannot get its command within a turn */
+        SWITCH_PEER_ANSWERS = 1 << 2, /* the probe */
 } SwitchFlags;
 
 typedef enum LeaveFlags {
