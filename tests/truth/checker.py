@@ -137,8 +137,8 @@ def second_copies(entries):
 
 
 def false_status(entries):
-    """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process, unless its start was held up
-    by a slow hook, a hung libvirt or a full /run."""
+    """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process, unless libvirt was starting
+    it, or its start was held up by a slow hook, a hung libvirt or a full /run."""
     for request in of(entries, 'request', action='status'):
         begin, end = request['begin'], request['end']
         if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
@@ -146,7 +146,7 @@ def false_status(entries):
             yield request, 'reported off, but ran throughout the request'
         if request['status'] == 0 and not start_is_obstructed(entries, request) and \
                 not any(overlaps(entry, begin - DETECTION_DELAY, end + DETECTION_DELAY)
-                        for kind in ('process', 'hook') for entry in of(entries, kind, guest=request['guest'])):
+                        for kind in ('process', 'hook', 'launch') for entry in of(entries, kind, guest=request['guest'])):
             yield request, 'reported on, but had no process'
 
 

@@ -235,6 +235,8 @@ CASES = {
     'a slow reboot, and another that claims the same kill': (REBOOTED + [{**INTERIM, 'begin': 9.8}], ['records without death']),
     'a guest that an "on" resumes': ([entry('image', 5, 10.8), process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], []),
     'a guest that arrives during an "on"': ([process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], ['records without start']),
+    'a guest that is reported on while libvirt prepares it': (SLOW_ON + [entry('launch', 9, 14.1), request(10, 11, 'status', 0)], []),
+    'a guest that is reported on before libvirt prepares it': (SLOW_ON + [entry('launch', 12, 14.1), request(10, 11, 'status', 0)], ['false status']),
     'a guest that is reported on during a slow hook': ([entry('hook', 5, 20), request(10, 10.1, 'status', 0)], []),
     'a guest that is reported on during the slow hook of another': (
         [entry('hook', 5, 20, guest='bob'), request(10, 10.1, 'status', 0)], ['false status']),

@@ -17,6 +17,7 @@ from mistakes import Mistakes
 from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER
 from observer import Observer
 from rounds import Rounds
+from site_hooks import launches
 from state import SharedState
 from timeline import Timeline, now
 
@@ -103,7 +104,7 @@ def main(seed, seconds, key, *guests):
     observer.stop()
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
     entries = timeline.entries + observer.entries() + [loss for host in state.hosts for loss in host.power_losses] + [
-        entry for host in state.hosts for what in (records, mistaken_kills, crashes) for entry in what(host)]
+        entry for host in state.hosts for what in (records, mistaken_kills, launches, crashes) for entry in what(host)]
     if FOCUS == 'power':
         entries += [entry for host in state.hosts for entry in bmcs.entries(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):

@@ -21,6 +21,7 @@ from clients import send_request
 from guest_clients import GuestClients
 from product import NAME
 from observer import Observer
+from site_hooks import launches
 from state import SharedState
 from timeline import Timeline, now, of, overlaps
 from driver import HOSTS, CLIENT_HOST, mistaken_kills, records
@@ -120,7 +121,7 @@ class Replayer:
             calm.wait(self.state)
         self.state.done.wait(OBSERVE_AFTER)
         seen = self.state.observer.entries() + [
-            record for host in self.state.hosts for record in [*records(host), *mistaken_kills(host), *host.power_losses]]
+            record for host in self.state.hosts for record in [*records(host), *mistaken_kills(host), *launches(host), *host.power_losses]]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
         return any(rule == self.script.rule for rule, _, _ in checker.violations(entries, checker.rules_for(NAME)))
 

@@ -10,6 +10,19 @@ from topology import HOOK_MARKERS
 PATHS = '/etc/libvirt/hooks/qemu', '/etc/libvirt/hooks/qemu.d/90-site'
 PHASES = 'prepare', 'prepare', 'prepare', 'start', 'release'
 SECONDS = 2, 6, 12, 18, 25
+LOG = '/var/log/slow-hook'
+
+
+def launches(host):
+    """Yields the times in which libvirt was starting a domain. A start that was lost with libvirtd has no known end, and is left out."""
+    prepared = {}
+    with contextlib.suppress(FileNotFoundError):    # the host has no such hook
+        for moment, name, phase in map(str.split, host.read(LOG).splitlines()):
+            begin = prepared.pop(name, None) if phase != 'start' else None
+            if phase == 'prepare':
+                prepared[name] = float(moment)
+            elif begin and phase in ('started', 'stopped'):
+                yield {'kind': 'launch', 'begin': begin, 'end': float(moment), 'host': host.name, 'guest': name.removesuffix('-renamed')}
 
 
 def spare_others(host):

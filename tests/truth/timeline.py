@@ -19,6 +19,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
     image       guest, host: its managed save image exists
     hook        guest, host: a libvirt hook of the site sleeps for it
+    launch      guest, host: libvirt is starting it, as the hook of the site has logged
     calm        no fault, request or admin operation is in progress; see calm.py
     round       name: with FOCUS=starts, see rounds.py
     record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received
