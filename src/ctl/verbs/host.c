@@ -21,14 +21,14 @@
 
 enum { TIMEOUT_SEC = 10 };
 
-typedef struct Action {
+typedef struct Subcommand {
         const char *name;
         const char *options; /* those that it takes besides --json, each between spaces */
         HostVerb verb; /* 0 for those of setup/ */
-} Action;
+} Subcommand;
 
-static const Action list_action = { "", "", HOST_LIST };
-static const Action actions[] = {
+static const Subcommand list_subcommand = { "", "", HOST_LIST };
+static const Subcommand subcommands[] = {
         { "confirm-off", " force ", HOST_OFF },
         { "unknown", "", HOST_UNKNOWN },
         { "forget", "", HOST_FORGET },
@@ -39,10 +39,10 @@ static const Action actions[] = {
         {},
 };
 
-static const Action *find_action(const char *word) {
-        for (const Action *action = actions; action->name; action++)
-                if (streq(action->name, word))
-                        return action;
+static const Subcommand *find_subcommand(const char *word) {
+        for (const Subcommand *subcommand = subcommands; subcommand->name; subcommand++)
+                if (streq(subcommand->name, word))
+                        return subcommand;
         return NULL;
 }
 
@@ -182,7 +182,7 @@ static int refuse_verb(char **operands, size_t n) {
                 return EXIT_USAGE;
         }
         _cleanup_free_ char *word = shell_quote(operands[i]);
-        if (i == 1 && find_action(operands[0])) {
+        if (i == 1 && find_subcommand(operands[0])) {
                 log_error("The host comes before the verb. Nothing was changed.");
                 log_error("Begin the command with: fence-virtctl host %s %s", word, operands[0]);
                 return EXIT_USAGE;
@@ -201,12 +201,12 @@ static int refuse_verb(char **operands, size_t n) {
         return EXIT_USAGE;
 }
 
-static const Option *find_misplaced_option(const Option *options, const Action *action) {
+static const Option *find_misplaced_option(const Option *options, const Subcommand *subcommand) {
         for (const Option *option = options; option->name; option++) {
                 _cleanup_free_ char *word = text_format(" %s ", option->name);
                 bool is_given = option->flag ? *option->flag : *option->string != NULL;
 
-                if (is_given && !streq(option->name, "json") && !strstr(action->options, word))
+                if (is_given && !streq(option->name, "json") && !strstr(subcommand->options, word))
                         return option;
         }
         return NULL;
@@ -259,24 +259,26 @@ int verb_host(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        const Action *action = n == 0 ? &list_action : n >= 2 ? find_action(operands[1]) : NULL;
-        if (!action || is_two_word_guess(operands, n))
+        const Subcommand *subcommand = n == 0   ? &list_subcommand
+                                       : n >= 2 ? find_subcommand(operands[1])
+                                                : NULL;
+        if (!subcommand || is_two_word_guess(operands, n))
                 return refuse_verb(operands, n);
-        const Option *misplaced = find_misplaced_option(options, action);
+        const Option *misplaced = find_misplaced_option(options, subcommand);
         if (misplaced)
                 return options_error(&syntax, "--%s does not apply to %s.", misplaced->name,
-                        n == 0 ? "the list of hosts" : action->name);
-        if (streq(action->name, "power"))
+                        n == 0 ? "the list of hosts" : subcommand->name);
+        if (streq(subcommand->name, "power"))
                 return host_power(&power, operands[0], operands + 2);
         if (n > 2)
                 return options_error(
-                        &syntax, "%s takes one host, and nothing after the verb.", action->name);
+                        &syntax, "%s takes one host, and nothing after the verb.", subcommand->name);
         const SwitchOptions switching = { power.json, power.force, confirmed };
-        if (streq(action->name, "power-off"))
+        if (streq(subcommand->name, "power-off"))
                 return host_switch_off(operands[0], &switching);
-        if (streq(action->name, "power-on"))
+        if (streq(subcommand->name, "power-on"))
                 return host_switch_on(operands[0], &switching);
-        HostCommand command = { .verb = action->verb };
+        HostCommand command = { .verb = subcommand->verb };
         if (n > 0) {
                 COPY_STRING(command.operand, operands[0]);
                 COPY_STRING(command.user, operator_name());
