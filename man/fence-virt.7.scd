@@ -256,7 +256,15 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
 
-	An engine or another platform that refuses the start is asked again for an hour; see RESTARTS in *fenced-manager*(8).
+	If an engine or another platform refuses the start for a minute, the guest stays off too. The reboot then has the result _off-start-failed_ in
+	*fence-virtctl history*. Remove the cause, and start the guest on the platform.
+
+*Restart through another host*
+	Hosts that fence through an engine or a fence agent do not know of each other's restarts. Suppose that a _reboot_ through kvm1 has stopped web2, and
+	an _off_ through kvm2 succeeds before the restart. kvm1 then starts web2 in spite of the _off_. Normally, the restart follows at once. It can come a minute
+	later if the platform refuses it at first, and another minute later if the agent has given up on the _reboot_.
+
+	After a _reboot_, send an _off_ to the same host, or wait until the guest runs again.
 
 	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
 	so that autostart does not make a second instance. Use libvirt 11.3 or later.

@@ -138,9 +138,9 @@ its child processes.
 
 # RESTARTS
 
-A _reboot_ succeeds once the machine is off. A start that fails is repeated for an hour. Another _reboot_ succeeds meanwhile. An _off_
-or _on_ ends the repetition as soon as the running agent has exited, and so does a stop or upgrade of fence-virt after the first minute.
-Hosts do not know of each other's restarts, so send that _off_ to the host whose journal has "Failed to restart".
+A _reboot_ succeeds once the machine is off. A start that fails is repeated for a minute, after which the machine stays off. Another _reboot_
+succeeds meanwhile. An _off_ or _on_ through this host ends the repetition as soon as the running agent has exited. For other hosts, see
+"Restart through another host" in *fence-virt*(7).
 
 If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
 without another stop.

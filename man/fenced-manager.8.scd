@@ -86,9 +86,8 @@ whole seconds, so an instance started within two seconds may still be fenced.
 # RESTARTS
 
 A _reboot_ succeeds once the machine is down. If the engine refuses the start, as during a backup or while no host has enough memory,
-fenced-manager repeats it for an hour, at least every 30 seconds. Another _reboot_ succeeds meanwhile. An _off_ or _on_ ends the
-repetition, and so does a stop or upgrade of fence-virt after the first minute. Hosts do not know of each other's restarts, so send
-that _off_ to the host whose journal has "Failed to restart".
+fenced-manager repeats it for a minute, after which the machine stays down. Another _reboot_ succeeds meanwhile. An _off_ or _on_ through
+this host ends the repetition. For other hosts, see "Restart through another host" in *fence-virt*(7).
 
 If the requester has given up before the machine was down, the start waits up to a minute for its next attempt, which then succeeds
 without another stop.

@@ -67,9 +67,9 @@ static bool fence_record_satisfies(StateDir directory, Job *job, const char *pro
 
 /* The pause between two attempts at a start doubles from the first to the second. */
 #define START_PAUSE_MIN_USEC USEC_PER_SEC
-#define START_PAUSE_MAX_USEC (30 * USEC_PER_SEC)
-/* For this long, the attempts also go on if the service is being stopped. Otherwise they last for JOB_FINISH_USEC. */
-#define START_INSIST_USEC (60 * USEC_PER_SEC)
+#define START_PAUSE_MAX_USEC (8 * USEC_PER_SEC)
+/* No attempt begins later than this after the first. An "off" through another host cannot end the attempts, and would be undone. */
+#define START_REPEAT_USEC (60 * USEC_PER_SEC)
 
 /* A request announces itself with a read lock on this byte of the lock file, which ends with its process. */
 typedef enum LockWaiter {
@@ -286,8 +286,7 @@ static bool pause_before_start(StateDir directory, const Job *job, uint64_t bega
 
         do
                 if (remote_is_awaited(directory, job->input.request.uuid) ||
-                        now_monotonic() >=
-                                began_usec + (is_terminating() ? START_INSIST_USEC : JOB_FINISH_USEC))
+                        now_monotonic() >= began_usec + START_REPEAT_USEC)
                         return false;
         while (wait_interval(POLL_USEC, end));
         return true;
@@ -309,7 +308,7 @@ static bool start_repeatedly(const RemoteBackend *backend, RemoteOperation *op, 
                 if (start == REMOTE_START_DONE || start == REMOTE_START_FAILED)
                         return start == REMOTE_START_DONE;
                 if (usec == START_PAUSE_MIN_USEC)
-                        log_warning("Failed to restart %s, trying again for up to an hour: %s",
+                        log_warning("Failed to restart %s, trying again for up to a minute: %s",
                                 job->input.request.name, job->result.message);
                 if (!pause_before_start(backend->directory, job, began_usec, usec))
                         return false;

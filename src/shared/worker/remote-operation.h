@@ -7,7 +7,7 @@
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
  * the job again, a worker with another request for that machine, or any worker that has become idle.
  *
- * A reboot keeps the lock until its machine runs again, but delays no other request: an "off" or "on" that waits for the lock ends
+ * A reboot keeps the lock during its restart, but delays no other request: an "off" or "on" that waits for the lock ends
  * the repetition of a refused start, and a reboot that finds the machine still off needs no lock. */
 
 #include "state/directories.h"

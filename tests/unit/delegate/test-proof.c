@@ -7,6 +7,7 @@
 #include "agents/agent-run.h"
 #include "basic/file-io.h"
 #include "basic/subprocess.h"
+#include "basic/wait.h"
 #include "delegate.h"
 #include "scratch.h"
 
@@ -20,6 +21,7 @@ static const char *listing = "";
 
 static unsigned off_sec, n_off_failures; /* how long each "off" action takes, and how many fail first */
 static unsigned status_sec;
+static unsigned n_starts, n_start_refusals; /* the "on" actions so far, and how many fail first */
 static uint64_t off_allowed_usec; /* of the last "off" action */
 static char last_input[256];
 static time_t clock_sec = 1000;
@@ -35,9 +37,30 @@ int test_clock(clockid_t clock, struct timespec *ret) {
         return 0;
 }
 
+void test_sleep(uint64_t usec) __asm__("__wrap_sleep_usec");
+bool test_wait(uint64_t interval_usec, uint64_t deadline_usec) __asm__("__wrap_wait_interval");
+
+void test_sleep(uint64_t usec) {
+        clock_sec += (time_t) ((usec + USEC_PER_SEC - 1) / USEC_PER_SEC);
+}
+
+bool test_wait(uint64_t interval_usec, uint64_t deadline_usec) {
+        if (now_monotonic() >= deadline_usec)
+                return false;
+        test_sleep(interval_usec);
+        return true;
+}
+
 static int answer(Subprocess *r, const char *output, int status) {
         r->output = strdup(output);
         return status;
+}
+
+static int start(Subprocess *r) {
+        if (++n_starts <= n_start_refusals)
+                return answer(r, "", 1);
+        machine = RUNNING;
+        return answer(r, "Success: Powered ON\n", 0);
 }
 
 int subprocess_run(Subprocess *r) {
@@ -50,10 +73,8 @@ int subprocess_run(Subprocess *r) {
                 return machine == RUNNING || machine == DOZING || machine == UNKILLABLE
                                ? answer(r, "Status: ON\n", 0)
                                : answer(r, "Status: OFF\n", 2);
-        if (strstr(r->input, "action=on\n")) {
-                machine = RUNNING;
-                return answer(r, "Success: Powered ON\n", 0);
-        }
+        if (strstr(r->input, "action=on\n"))
+                return start(r);
         if (!strstr(r->input, "action=off\n"))
                 return answer(r, listing, 0);
         off_allowed_usec = r->deadline_usec - now_monotonic();
@@ -256,6 +277,21 @@ Test(proof, an_action_may_outlast_the_deadline_by_a_minute) {
         status_sec = 59;
         cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_OFF_PROVEN);
         cr_expect_eq((off_allowed_usec + USEC_PER_SEC / 2) / USEC_PER_SEC, 60);
+        backend_delegate.close(d);
+}
+
+/* An "off" through another host cannot end the repetition. */
+Test(proof, a_refused_start_is_repeated_for_a_minute_only) {
+        Delegate *d = configure("fence_xenapi");
+
+        machine = RUNNING;
+        n_start_refusals = 3;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_REBOOT).result.result, WORKER_REBOOTED);
+        time_t began = clock_sec;
+        n_start_refusals = 1000;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_REBOOT).result.result, WORKER_OFF_START_FAILED);
+        cr_expect(clock_sec - began >= 55 && clock_sec - began <= 65, "%ld s", (long) (clock_sec - began));
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_ALREADY_OFF);
         backend_delegate.close(d);
 }
 
