@@ -266,6 +266,13 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 	After a _reboot_, send an _off_ to the same host, or wait until the guest runs again.
 
+*Slow start on a platform*
+	A platform can start a guest after an _off_ has succeeded. With fence agents, that needs a start that takes effect more than five minutes after the agent has
+	timed out, or after the agent has failed for another reason, such as a lost connection. With an engine, it needs a start that the engine has received
+	but does not show yet, while the engine is very slow or has just been unreachable.
+
+	After an _off_ that follows a failed restart, check on the platform that no start of the guest is in progress.
+
 	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
 	so that autostart does not make a second instance. Use libvirt 11.3 or later.
 

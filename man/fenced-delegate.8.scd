@@ -128,12 +128,12 @@ seconds with this backend. The fence device that *fence-virtctl add* prints has 
 
 ```
 timeout=150 pcmk_reboot_timeout=180 pcmk_off_timeout=180
-pcmk_monitor_timeout=180
+pcmk_on_timeout=180 pcmk_monitor_timeout=180
 ```
 
 As under Pacemaker, agents ignore their own _login\_timeout_, _shell\_timeout_ and _power\_timeout_, unless you set
-_Option=disable\_timeout=0_. A _status_ gets half of the request's time. An _off_ or _on_ gets the rest, but at least a minute, and
-runs on if the requester leaves; one that has failed is repeated only while the requester waits. An agent that times out is killed with
+_Option=disable\_timeout=0_. A _status_ gets half of the request's time. An _off_ gets the rest, but at least a minute, and an _on_ gets
+as long as the whole request. Both run on if the requester leaves; one that has failed is repeated only while the requester waits. An agent that times out is killed with
 its child processes.
 
 # RESTARTS
@@ -141,6 +141,9 @@ its child processes.
 A _reboot_ succeeds once the machine is off. A start that fails is repeated for a minute, after which the machine stays off. Another _reboot_
 succeeds meanwhile. An _off_ or _on_ through this host ends the repetition as soon as the running agent has exited. For other hosts, see
 "Restart through another host" in *fence-virt*(7).
+
+If the agent's _on_ times out or is killed, the platform may still start the machine. For five minutes, an _off_ therefore waits until the machine
+runs and then stops it, or fails at its timeout. This also follows a start that Proxmox VE has refused, because _fence\_pve_ waits for that in the same way.
 
 If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
 without another stop.

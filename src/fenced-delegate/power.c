@@ -8,7 +8,8 @@
 
 #define PROOF "agent" /* its "status" action reports off */
 
-#define POLL_USEC (500 * USEC_PER_MSEC)
+#define POLL_USEC       (500 * USEC_PER_MSEC)
+#define START_POLL_USEC (2 * USEC_PER_SEC)
 
 /* Extra time to verify an action that ran just before the deadline. */
 #define FINISH_USEC (10 * USEC_PER_SEC)
@@ -53,15 +54,54 @@ static bool has_read_back(const Agent *agent, const char *output, PowerState wan
                strstr(output, wanted == POWER_ON ? "Success: Powered ON" : "Success: Powered OFF");
 }
 
+/* The start of a reboot may follow the deadline, so a start gets as long as the whole request had. */
+static uint64_t action_time(const Job *job, PowerState wanted) {
+        const FenceRequest *request = &job->input.request;
+        uint64_t deadline = request->deadline_usec + now_boottime() - now_monotonic();
+
+        return wanted == POWER_ON && deadline > request->received_usec + ACTION_USEC
+                       ? deadline - request->received_usec
+                       : ACTION_USEC;
+}
+
+static bool start_is_pending(const Machine *machine) {
+        return remote_start_is_pending(remote_directory(DIR_DELEGATE), machine->uuid);
+}
+
+/* For the result of agent_call(). False if the platform may still execute the action. */
+static bool was_refused(const Job *job, int status) {
+        return status > 0 && !strcasestr(job->result.message, "timed out");
+}
+
+/* Runs "on" or "off", and returns like agent_call(). */
+static int call_action(
+        PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline, char **ret_output) {
+        const Machine *machine = operation->machine;
+        StateDir directory = remote_directory(DIR_DELEGATE);
+
+        if (wanted == POWER_OFF)
+                return agent_call(operation->delegate, job, machine->agent, "off", machine->plug, deadline,
+                        ret_output);
+        bool was_pending = start_is_pending(machine);
+
+        remote_expect_start(directory, machine->uuid); /* this process may not outlive the agent */
+        int status = agent_call(
+                operation->delegate, job, machine->agent, "on", machine->plug, deadline, ret_output);
+        if (!was_refused(job, status))
+                remote_expect_start(directory, machine->uuid);
+        else if (!was_pending)
+                remote_forget_start(directory, machine->uuid);
+        return status;
+}
+
 static ActionResult run_action(PowerOperation *operation, Job *job, PowerState wanted, uint64_t deadline) {
         const Agent *agent = operation->machine->agent;
-        uint64_t own_end = now_monotonic() + ACTION_USEC;
+        uint64_t own_end = now_monotonic() + action_time(job, wanted);
         _cleanup_free_ char *output = NULL;
 
         if (wanted == POWER_OFF && operation->first_off_usec == 0)
                 operation->first_off_usec = now_monotonic();
-        if (agent_call(operation->delegate, job, agent, wanted == POWER_ON ? "on" : "off",
-                    operation->machine->plug, deadline > own_end ? deadline : own_end, &output) != 0) {
+        if (call_action(operation, job, wanted, deadline > own_end ? deadline : own_end, &output) != 0) {
                 operation->may_have_acted = true;
                 return ACTION_FAILED;
         }
@@ -93,7 +133,7 @@ static PowerState change_power(PowerOperation *operation, Job *job, PowerState w
 
                 if (result == ACTION_FAILED && may_act) {
                         result = run_action(operation, job, wanted, deadline);
-                        login_usec = min_usec(now_monotonic() - began, ACTION_USEC);
+                        login_usec = min_usec(now_monotonic() - began, action_time(job, wanted));
                         if (result == ACTION_FAILED && !why[0])
                                 memcpy(why, job->result.message, sizeof(why));
                 }
@@ -101,6 +141,8 @@ static PowerState change_power(PowerOperation *operation, Job *job, PowerState w
                 if (result != ACTION_CONFIRMED && !operation->delegate->stuck)
                         power = agent_get_power(operation->delegate, job, operation->machine, operation->ran,
                                 now_monotonic() + usec_until(deadline) + login_usec + FINISH_USEC);
+                if (power == POWER_ON)
+                        remote_forget_start(remote_directory(DIR_DELEGATE), operation->machine->uuid);
                 if (power == wanted) {
                         if (why[0])
                                 log_warning("%s: %s", operation->machine->name, why);
@@ -140,9 +182,8 @@ static RemoteStart start_again(void *state, Job *job) {
                 return REMOTE_START_DONE;
         if (operation.delegate->stuck)
                 return REMOTE_START_FAILED;
-        /* After the agent's success, the start may still come. */
-        return power == POWER_OFF && operation.may_have_acted ? REMOTE_START_REFUSED
-                                                              : REMOTE_START_UNCONFIRMED;
+        return power == POWER_OFF && !start_is_pending(operation.machine) ? REMOTE_START_REFUSED
+                                                                          : REMOTE_START_UNCONFIRMED;
 }
 
 /* The state since the request was received. Each run of the agent is a login, so this reuses the request's lookup. */
@@ -194,14 +235,36 @@ static void fail_without_proof(const PowerOperation *operation, Job *job, Remote
                 explain_missing_proof(operation, job);
 }
 
+/* Waits until the machine runs, or an earlier start can no longer come. On false the job's result is set. */
+static bool await_pending_start(const PowerOperation *operation, Job *job) {
+        Delegate *delegate = operation->delegate;
+
+        while (start_is_pending(operation->machine)) {
+                if (agent_get_power(delegate, job, operation->machine, true, job->input.deadline_usec) ==
+                        POWER_ON)
+                        remote_forget_start(remote_directory(DIR_DELEGATE), operation->machine->uuid);
+                else if (delegate->stuck || job_is_abandoned(job) ||
+                         !wait_interval(START_POLL_USEC, job->input.deadline_usec)) {
+                        job_fail(job,
+                                "The platform may still execute an earlier start of the machine. Try again once it runs, "
+                                "or in %d minutes",
+                                REMOTE_PENDING_START_MIN);
+                        return false;
+                }
+        }
+        return true;
+}
+
 static void switch_off(PowerOperation *operation, Job *job, RemoteOperation *op) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
         PowerState power = get_power(operation->delegate, job);
 
         operation->ran = power == POWER_ON;
         operation->may_have_acted = job->granted; /* it is resumed */
-        if (operation->ran)
+        if (operation->ran) {
                 remote_forget_left_off(remote_directory(DIR_DELEGATE), operation->machine->uuid);
+                remote_forget_start(remote_directory(DIR_DELEGATE), operation->machine->uuid);
+        }
         if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0 ||
                                           change_power(operation, job, POWER_OFF, deadline) != POWER_OFF))
                 return;
@@ -218,13 +281,14 @@ static void execute_request(void *state, Job *job, RemoteOperation *op) {
 
         if (!operation.machine)
                 return;
-        if (delegate->seen_power == POWER_OFF && remote_was_started_since(op, delegate->seen_usec))
+        if (start_is_pending(operation.machine) ||
+                (delegate->seen_power == POWER_OFF && remote_was_started_since(op, delegate->seen_usec)))
                 delegate->seen = NULL;
         if (job->input.request.action == ACTION_ON)
                 switch_on(&operation, job, op);
         else if (agent_kind(operation.machine->agent) == AGENT_UNTRUSTED)
                 agent_explain_distrust(job, operation.machine->agent);
-        else
+        else if (job->input.request.action == ACTION_REBOOT || await_pending_start(&operation, job))
                 switch_off(&operation, job, op);
         delegate->seen = NULL;
 }

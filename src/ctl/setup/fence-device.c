@@ -24,7 +24,7 @@
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
 
-enum { PARAMETERS_MAX = 12 };
+enum { PARAMETERS_MAX = 13 };
 
 /* The agent's default timeout, its lead over the host's, and Pacemaker's over the agent's, which covers the isolation delay. */
 enum { AGENT_TIMEOUT_SEC = 30, AGENT_MARGIN_SEC = 2, PACEMAKER_MARGIN_SEC = 30 };
@@ -393,7 +393,7 @@ static void put_device(json_object *next, const Device *d) {
 
 /* On a platform, each of the three waits longer than the one that it calls. */
 static void set_timeouts(const Settings *settings, Device *d) {
-        static const char *const names[] = { "pcmk_reboot_timeout", "pcmk_off_timeout",
+        static const char *const names[] = { "pcmk_reboot_timeout", "pcmk_off_timeout", "pcmk_on_timeout",
                 "pcmk_monitor_timeout" };
         unsigned sec = (unsigned) (settings->operation_timeout_usec / USEC_PER_SEC) + AGENT_MARGIN_SEC;
 

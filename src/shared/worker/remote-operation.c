@@ -54,6 +54,7 @@ static bool fence_record_satisfies(StateDir directory, Job *job, const char *pro
 
 #define LOCK_SUFFIX       ".lock"
 #define LEFT_OFF_SUFFIX   ".off" /* has remote_left_off_usec() */
+#define STARTING_SUFFIX   ".starting" /* has the time of remote_expect_start() */
 #define UNANSWERED_SUFFIX ".unanswered" /* exists until a requester has learnt of the stop for a reboot */
 
 /* How long a resumed operation may retry its action. */
@@ -117,8 +118,9 @@ static const char *file_name(const char *uuid, const char *suffix, char ret[stat
 }
 #define FILE_NAME(uuid, suffix) file_name(uuid, suffix, (char[NAME_MAX]){})
 
-uint64_t remote_left_off_usec(StateDir directory, const char *uuid) {
-        _cleanup_close_ int fd = state_open(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX), O_RDONLY);
+/* 0 if there is no such file. */
+static uint64_t read_time(StateDir directory, const char *name) {
+        _cleanup_close_ int fd = state_open(directory, name, O_RDONLY);
         uint64_t usec;
 
         if (fd < 0)
@@ -126,16 +128,39 @@ uint64_t remote_left_off_usec(StateDir directory, const char *uuid) {
         return pread(fd, &usec, sizeof(usec), 0) == sizeof(usec) ? usec : REMOTE_LEFT_OFF_UNDATED;
 }
 
-static void mark_left_off(StateDir directory, const char *uuid) {
-        _cleanup_close_ int fd = state_open(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX), O_WRONLY | O_CREAT);
+static bool write_time(StateDir directory, const char *name) {
+        _cleanup_close_ int fd = state_open(directory, name, O_WRONLY | O_CREAT);
         uint64_t usec = now_boottime();
 
-        if (fd < 0 || pwrite(fd, &usec, sizeof(usec), 0) != sizeof(usec))
+        return fd >= 0 && pwrite(fd, &usec, sizeof(usec), 0) == sizeof(usec);
+}
+
+uint64_t remote_left_off_usec(StateDir directory, const char *uuid) {
+        return read_time(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX));
+}
+
+static void mark_left_off(StateDir directory, const char *uuid) {
+        if (!write_time(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX)))
                 log_warning("Cannot note that %s is off. Check the free space of /run", uuid);
 }
 
 void remote_forget_left_off(StateDir directory, const char *uuid) {
         (void) state_remove(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX));
+}
+
+void remote_expect_start(StateDir directory, const char *uuid) {
+        if (!write_time(directory, FILE_NAME(uuid, STARTING_SUFFIX)))
+                log_warning("Cannot note that %s may be starting. Check the free space of /run", uuid);
+}
+
+void remote_forget_start(StateDir directory, const char *uuid) {
+        (void) state_remove(directory, FILE_NAME(uuid, STARTING_SUFFIX));
+}
+
+bool remote_start_is_pending(StateDir directory, const char *uuid) {
+        uint64_t usec = read_time(directory, FILE_NAME(uuid, STARTING_SUFFIX));
+
+        return usec > 0 && now_boottime() < usec + REMOTE_PENDING_START_MIN * 60 * USEC_PER_SEC;
 }
 
 static struct flock waiter_lock(LockWaiter waiter, short type) {
@@ -469,7 +494,8 @@ static bool is_already_fenced(const RemoteBackend *backend, Job *job) {
 
         if (request->action == ACTION_ON ||
                 (request->action == ACTION_OFF &&
-                        remote_left_off_usec(backend->directory, request->uuid) == 0))
+                        (remote_left_off_usec(backend->directory, request->uuid) == 0 ||
+                                remote_start_is_pending(backend->directory, request->uuid))))
                 return false;
         return fence_record_satisfies(backend->directory, job, backend->proof);
 }

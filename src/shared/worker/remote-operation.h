@@ -63,6 +63,13 @@ uint64_t remote_left_off_usec(StateDir directory, const char *uuid);
 /* For a backend that has seen the machine running. */
 void remote_forget_left_off(StateDir directory, const char *uuid);
 
+/* A platform executes a start even if nobody waits for it, and reports the machine as off until then. Such a start is pending from
+ * remote_expect_start() until remote_forget_start(), or for this many minutes. Meanwhile, that report is no proof for an "off". */
+#define REMOTE_PENDING_START_MIN 5
+void remote_expect_start(StateDir directory, const char *uuid);
+void remote_forget_start(StateDir directory, const char *uuid);
+bool remote_start_is_pending(StateDir directory, const char *uuid);
+
 /* Resumes the operations of dead workers. */
 void remote_finish(const RemoteBackend *backend, Audit *audit);
 

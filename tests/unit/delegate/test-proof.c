@@ -20,8 +20,10 @@ static State machine;
 static const char *listing = "";
 
 static unsigned off_sec, n_off_failures; /* how long each "off" action takes, and how many fail first */
-static unsigned status_sec;
+static unsigned status_sec, request_sec = 60;
 static unsigned n_starts, n_start_refusals; /* the "on" actions so far, and how many fail first */
+static unsigned start_sec; /* from an "on" action until the machine runs */
+static time_t start_due; /* 0: no start is in progress */
 static uint64_t off_allowed_usec; /* of the last "off" action */
 static char last_input[256];
 static time_t clock_sec = 1000;
@@ -59,11 +61,26 @@ static int answer(Subprocess *r, const char *output, int status) {
 static int start(Subprocess *r) {
         if (++n_starts <= n_start_refusals)
                 return answer(r, "", 1);
+        time_t allowed_sec = (time_t) (usec_until(r->deadline_usec) / USEC_PER_SEC);
+        if (start_sec > allowed_sec) {
+                start_due = start_due ?: clock_sec + start_sec;
+                clock_sec += allowed_sec;
+                return -ETIMEDOUT;
+        }
+        clock_sec += start_sec;
         machine = RUNNING;
         return answer(r, "Success: Powered ON\n", 0);
 }
 
+static void finish_start(void) {
+        if (start_due > 0 && clock_sec >= start_due) {
+                start_due = 0;
+                machine = RUNNING;
+        }
+}
+
 int subprocess_run(Subprocess *r) {
+        finish_start();
         COPY_STRING(last_input, r->input);
         if (strstr(r->input, "action=status\n"))
                 clock_sec += status_sec;
@@ -123,7 +140,7 @@ static Job run(Delegate *d, WorkerJobKind kind, Action action) {
         static uint8_t n_jobs;
         _cleanup_(audit_freep) Audit *audit = NULL;
         Job j = { .fd = -1,
-                .input = { .kind = kind, .deadline_usec = now_monotonic() + 60 * USEC_PER_SEC } };
+                .input = { .kind = kind, .deadline_usec = now_monotonic() + request_sec * USEC_PER_SEC } };
 
         cr_assert_eq(audit_new(discard, NULL, &audit), 0);
         n_jobs++;
@@ -131,6 +148,7 @@ static Job run(Delegate *d, WorkerJobKind kind, Action action) {
         j.input.request = (FenceRequest){ .id = { n_jobs },
                 .idempotency_key = { n_jobs },
                 .action = action,
+                .deadline_usec = j.input.deadline_usec,
                 .received_usec = now_boottime() };
         memcpy(j.input.request.uuid, d->map->machines->uuid, DOMAIN_UUID_SIZE);
         memcpy(j.input.target, d->map->machines->name, DOMAIN_NAME_SIZE);
@@ -292,6 +310,51 @@ Test(proof, a_refused_start_is_repeated_for_a_minute_only) {
         cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_REBOOT).result.result, WORKER_OFF_START_FAILED);
         cr_expect(clock_sec - began >= 55 && clock_sec - began <= 65, "%ld s", (long) (clock_sec - began));
         cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_OFF).result.result, WORKER_ALREADY_OFF);
+        backend_delegate.close(d);
+}
+
+Test(proof, no_start_follows_a_successful_off) {
+        static const struct {
+                const char *agent;
+                Action action; /* whose start times out */
+                unsigned start_sec;
+                WorkerResult first, last; /* of the "off", which is repeated until it succeeds */
+        } rows[] = {
+                { "fence_pve", ACTION_REBOOT, 80, WORKER_OFF_PROVEN, WORKER_OFF_PROVEN },
+                { "fence_xenapi", ACTION_REBOOT, 80, WORKER_OFF_PROVEN, WORKER_OFF_PROVEN },
+                { "fence_xenapi", ACTION_ON, 80, WORKER_OFF_PROVEN, WORKER_OFF_PROVEN },
+                { "fence_pve", ACTION_REBOOT, 300, WORKER_FAILED, WORKER_OFF_PROVEN },
+                { "fence_xenapi", ACTION_REBOOT, 1000000, WORKER_FAILED,
+                        WORKER_ALREADY_OFF }, /* it is lost */
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Delegate *d = configure(rows[i].agent);
+
+                machine = rows[i].action == ACTION_ON ? STOPPED : RUNNING;
+                start_sec = rows[i].start_sec;
+                (void) run(d, WORKER_JOB_ACT, rows[i].action);
+                cr_assert(machine == STOPPED && start_due > 0, "row %zu", i);
+                WorkerEvent e = run(d, WORKER_JOB_ACT, ACTION_OFF).result;
+                cr_expect_eq(e.result, rows[i].first, "row %zu: %u %s", i, e.result, e.message);
+                for (unsigned n = 0; n < 5 && e.result == WORKER_FAILED; n++)
+                        e = run(d, WORKER_JOB_ACT, ACTION_OFF).result;
+                cr_expect_eq(e.result, rows[i].last, "row %zu: %u %s", i, e.result, e.message);
+                clock_sec += 3600;
+                finish_start();
+                cr_expect_eq(machine, STOPPED, "row %zu", i);
+                backend_delegate.close(d);
+        }
+}
+
+Test(proof, a_restart_gets_as_long_as_its_request) {
+        Delegate *d = configure("fence_pve");
+
+        machine = RUNNING;
+        request_sec = 148;
+        status_sec = off_sec = start_sec = 62;
+        cr_expect_eq(run(d, WORKER_JOB_ACT, ACTION_REBOOT).result.result, WORKER_REBOOTED);
+        cr_expect_eq(n_starts, 1);
         backend_delegate.close(d);
 }
 
