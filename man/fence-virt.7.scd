@@ -246,7 +246,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 *Wrong report*
 	If a host passes the fence on to another system, it must believe the answer. If a remote libvirt, an oVirt engine, a fence agent or a power
 	device wrongly says "off", a running guest is reported as off. The agent must likewise believe the host, and on a network an attacker can
-	forge a reply in the old protocol of *fence_xvm*.
+	forge a reply in the old protocol of *fence_xvm*. An engine's wrong "down" at the end of a live migration is detected, except if the whole migration
+	falls between two calls to the engine, and the stop then reaches only the source host or the engine has version 3.
 
 	_PowerAgents=_ and _TrustOff=_ make a host believe further fence agents; test each of those first. Against forged replies, use
 	this project's agent in the guests instead of the distribution's, with virtio channels to their host or with a key from *fence-virtctl key new --fx2*.

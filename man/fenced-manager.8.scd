@@ -72,7 +72,9 @@ saved state.
 
 At the end of a live migration, engines up to 4.5.7 can report a running machine as down for 15 seconds. So if a machine has been
 down for less than 20 seconds by the engine's clock, and this host has not stopped it, a request watches it for the rest of that
-time. _list_ shows such a machine as on.
+time. _list_ shows such a machine as on. The engine also accepts a stop of that machine without executing it. A request therefore
+believes its own stop at once only if the machine was not migrating, and the engine shows the request's ID in the machine's stop reason.
+Engines of version 3 are sent no reason, so only the first condition applies.
 
 If a machine's host is unresponsive, fencing fails until the engine has fenced the host, or you select "Confirm 'Host has
 been Rebooted'" there. Do so only if the host is powered off or has rebooted.

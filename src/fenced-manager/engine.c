@@ -15,6 +15,8 @@
 
 enum { URL_SIZE = 2048 };
 
+typedef enum CallKind { CALL_PLAIN, CALL_LIST, CALL_FOR_REQUESTER } CallKind;
+
 /* For fence-virtctl status. */
 static void set_problem(Job *job, EngineProblem problem) {
         if (job->input.kind == WORKER_JOB_PING || job->input.kind == WORKER_JOB_LIST)
@@ -123,7 +125,7 @@ static int log_in(Engine *engine, Job *job) {
         return r;
 }
 
-static int call_api(Engine *engine, Job *job, const char *path, const char *body, bool is_list) {
+static int call_api(Engine *engine, Job *job, const char *path, const char *body, CallKind kind) {
         char correlation[64], id[AUDIT_ID_SIZE], whole[URL_SIZE];
 
         audit_id_text(job->input.request.id, id);
@@ -133,11 +135,14 @@ static int call_api(Engine *engine, Job *job, const char *path, const char *body
 
                 if (r < 0)
                         return r;
+                if (kind == CALL_FOR_REQUESTER && job_has_lost_requester(job))
+                        return job_fail_errno(job, -ECANCELED,
+                                "The requester left before the engine received the request");
                 const char *const headers[] = { "Accept: application/xml",
                         engine->is_legacy ? "Version: 3" : "Version: 4", filter_header(engine),
                         body ? correlation : NULL, "Content-Type: application/xml", NULL };
                 (void) snprintf(whole, sizeof(whole), "%s%s", engine->is_legacy ? LEGACY_API : API, path);
-                r = call_url(engine, job, whole, headers, body, is_list);
+                r = call_url(engine, job, whole, headers, body, kind == CALL_LIST);
                 if (r < 0)
                         return r;
                 if (engine->response.status != 401)
@@ -150,11 +155,15 @@ static int call_api(Engine *engine, Job *job, const char *path, const char *body
 }
 
 int engine_call(Engine *engine, Job *job, const char *path, const char *body) {
-        return call_api(engine, job, path, body, false);
+        return call_api(engine, job, path, body, CALL_PLAIN);
+}
+
+int engine_post_for_requester(Engine *engine, Job *job, const char *path, const char *body) {
+        return call_api(engine, job, path, body, CALL_FOR_REQUESTER);
 }
 
 int engine_get_list(Engine *engine, Job *job, const char *path) {
-        return call_api(engine, job, path, NULL, true);
+        return call_api(engine, job, path, NULL, CALL_LIST);
 }
 
 int engine_fail_http(Engine *engine, Job *job) {

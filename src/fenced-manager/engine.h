@@ -24,6 +24,9 @@ typedef struct Engine {
  * may have received the call; after any other error it has not. -EACCES: it rejects the user. */
 int engine_call(Engine *engine, Job *job, const char *path, const char *body);
 
+/* A POST that must not reach the engine once the requester has left, even if that happens during the login: -ECANCELED. */
+int engine_post_for_requester(Engine *engine, Job *job, const char *path, const char *body);
+
 /* A GET whose response may have up to HTTP_LIST_MAX bytes. */
 int engine_get_list(Engine *engine, Job *job, const char *path);
 

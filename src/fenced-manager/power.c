@@ -27,23 +27,31 @@ typedef enum SubmitStatus {
         SUBMIT_ACCEPTED,
 } SubmitStatus;
 
+/* Begins the reason that is sent with an action; the action and the ID of the request follow. */
+#define REASON "fence-virt "
+
 /* Submits an action. Without <async>false</async> the engine responds as soon as it has accepted the action, so the
  * response proves nothing; see change_power(). */
 static SubmitStatus submit_action(Engine *engine, Job *job, const char *verb) {
         const Requester *requester = &job->input.request.requester;
         xmlChar *who = xmlEncodeSpecialChars(
                 NULL, (const xmlChar *) (requester->name[0] ? requester->name : requester->source));
-        char path[64], body[1024], why[REPLY_TEXT_SIZE];
+        bool is_restart = job->input.request.action == ACTION_REBOOT && streq(verb, "start");
+        char path[64], body[2048], why[REPLY_TEXT_SIZE], id[AUDIT_ID_SIZE];
         int r;
 
+        audit_id_text(job->input.request.id, id);
         (void) snprintf(path, sizeof(path), "/vms/%s/%s", job->input.request.uuid, verb);
         /* Without <force>, the engine refuses to stop a VM during its backup. */
-        (void) snprintf(body, sizeof(body), "<action>%s<reason>fence-virt, asked by %s</reason></action>",
-                streq(verb, "stop") ? "<force>true</force>" : "", who ? (const char *) who : "");
+        (void) snprintf(body, sizeof(body),
+                "<action>%s<reason>" REASON "%s %s, asked by %s</reason></action>",
+                streq(verb, "stop") ? "<force>true</force>" : "",
+                action_to_string((Action) job->input.request.action), id, who ? (const char *) who : "");
         xmlFree(who);
         if (engine->is_legacy) /* API 3 rejects unknown elements */
                 COPY_STRING(body, "<action/>");
-        r = engine_call(engine, job, path, body);
+        r = is_restart ? engine_call(engine, job, path, body)
+                       : engine_post_for_requester(engine, job, path, body);
         if (r < 0)
                 return r == -EIO ? SUBMIT_UNKNOWN : r == -EACCES ? SUBMIT_REJECTED : SUBMIT_RETRY;
         if (r < 300 && reply_is_accepted(engine->response.body, engine->response.size, why))
@@ -52,6 +60,20 @@ static SubmitStatus submit_action(Engine *engine, Job *job, const char *verb) {
         if (r == 502 || r == 504) /* a proxy gave up waiting for the engine */
                 return SUBMIT_UNKNOWN;
         return r < 300 || r == 409 || r >= 500 ? SUBMIT_RETRY : SUBMIT_REJECTED;
+}
+
+/* For a VM that is down after the engine has accepted our stop. The engine also accepts the stop of a VM that it wrongly takes for down,
+ * and does nothing. At the end of a migration, it may stop only the source. before: the previous reading. */
+static bool stop_was_executed(const Engine *engine, const Job *job, const Vm *before, const Vm *vm) {
+        char id[AUDIT_ID_SIZE];
+
+        if (streq(before->status, "migrating"))
+                return false;
+        /* API 3 takes no reason, and no host is involved in the stop of a suspended VM. */
+        if (engine->is_legacy || vm_state(before) == VM_SUSPENDED)
+                return true;
+        audit_id_text(job->input.request.id, id);
+        return strstr(vm->stop_reason, id);
 }
 
 /* Submits the action until it is accepted, the deadline passes or the requester has gone, and polls until the VM is in the wanted state.
@@ -63,7 +85,7 @@ static bool change_power(
 
         job->input.deadline_usec = deadline + FINISH_USEC;
         for (;;) {
-                bool was_migrating = streq(vm->status, "migrating");
+                const Vm before = *vm;
 
                 if (now_monotonic() < deadline && submitted != SUBMIT_ACCEPTED) {
                         SubmitStatus response = submit_action(engine, job, verb);
@@ -73,9 +95,8 @@ static bool change_power(
                         memcpy(why, job->result.message, sizeof(why));
                 }
                 int r = engine_get_vm(engine, job, job->input.request.uuid, vm);
-                /* The engine also accepts the stop of a VM that it wrongly takes for down, and does nothing. */
                 if (r > 0 && wanted == VM_DOWN && vm_state(vm) == VM_DOWN &&
-                        (was_migrating || submitted != SUBMIT_ACCEPTED)) {
+                        (submitted != SUBMIT_ACCEPTED || !stop_was_executed(engine, job, &before, vm))) {
                         r = engine_settle_vm(engine, job, vm);
                         if (r < 0)
                                 return false;

@@ -81,6 +81,13 @@ static bool take_text(const xmlNode *n, char *ret, size_t size) {
         return true;
 }
 
+/* The same, but truncates a long text. */
+static void take_beginning(const xmlNode *n, char *ret, size_t size) {
+        _cleanup_(xmlFreep) xmlChar *text = n ? xmlNodeGetContent(n) : NULL;
+
+        (void) snprintf(ret, size, "%s", text ? (const char *) text : "");
+}
+
 /* API 3 nests the status in <state>. */
 static void take_status(const xmlNode *parent, char *ret, size_t size) {
         const xmlNode *status = xml_child(parent, "status"), *state = xml_child(status, "state");
@@ -112,6 +119,7 @@ static bool take_vm(const xmlNode *n, Vm *ret) {
                 vm.id[i] = (char) tolower(id[i]);
         (void) take_text(xml_child(n, "name"), vm.name, sizeof(vm.name));
         take_status(n, vm.status, sizeof(vm.status));
+        take_beginning(xml_child(n, "stop_reason"), vm.stop_reason, sizeof(vm.stop_reason));
         if (take_text(xml_child(n, "start_time"), time, sizeof(time)))
                 vm.started = parse_time(time);
         if (take_text(xml_child(n, "stop_time"), time, sizeof(time)))

@@ -12,6 +12,8 @@ typedef struct Vm {
         char id[DOMAIN_UUID_SIZE]; /* in lower case; also the UUID of the domain on its host */
         char name[DOMAIN_NAME_SIZE]; /* "" if too long for any request */
         char status[32]; /* as reported, or "" */
+        /* Of the last stop that a host has executed since the start, possibly truncated. A stop that the engine skips does not set it. */
+        char stop_reason[REPLY_TEXT_SIZE];
         int64_t started, stopped; /* seconds, on the engine's clock; 0: not reported */
 } Vm;
 

@@ -47,10 +47,11 @@ def vm(base, machine, version):
     href = f'{base}/vms/{machine.id}'
     links = ''.join(f'        <link href="{href}/{action}" rel="{action}"/>\n' for action in ACTIONS)
     times = moment('start_time', machine.fresh and Clock.now()) + moment('stop_time', machine.stop_time)
+    reason = f'    <stop_reason>{escape(machine.stop_reason)}</stop_reason>\n' if machine.stop_reason else ''
     return (f'<vm href="{href}" id="{machine.id}">\n    <actions>\n{links}    </actions>\n'
             f'    <name>{escape(machine.name)}</name>\n'
             f'    <display>\n        <monitors>1</monitors>\n        <type>vnc</type>\n    </display>\n'
-            f'{times}{state(machine.status, version)}</vm>\n')
+            f'{times}{reason}{state(machine.status, version)}</vm>\n')
 
 
 def vms(base, machines, version):

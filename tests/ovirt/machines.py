@@ -47,6 +47,7 @@ class Machine:
         self.room = True            # a host has the memory to start it
         self.migrates = None        # its migration ends just before the next stop; see end_migration()
         self.stop_time = None       # of Clock
+        self.stop_reason = None     # of the stop that a host has executed since the last start
         self.coming = None          # the status after that time
         self.due = None
 
@@ -77,13 +78,15 @@ class Machine:
         self.due = None if self.takes is None else time.monotonic() + self.takes
         self.settle()
 
-    def stop(self):
+    def stop(self, reason=None):
         if self.migrates:
             self.end_migration(self.migrates)
         if self.status in BUSY:
             raise Refused(SAVING)
         if self.status != 'down' and self.status not in STOPPABLE:
             raise Refused(NOT_RUNNING)
+        if self.status not in ('down', 'suspended'):
+            self.stop_reason = reason
         if self.status != 'down':
             self.become('down', 'powering_down')
 
@@ -94,6 +97,7 @@ class Machine:
             raise Refused(IS_RUNNING)
         if not self.room:
             raise Refused(NO_ROOM)
+        self.stop_reason = None
         self.become('up', 'powering_up')
 
     def reset(self):

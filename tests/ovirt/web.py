@@ -2,6 +2,7 @@
 """The mock engine's HTTP server: authentication, routing, replies and fault injection."""
 
 import base64
+import html
 import http.server
 import json
 import os
@@ -140,8 +141,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         forced = action == 'stop' and self.engine.release > '4.4.5' and re.search(r'<force>\s*true\s*</force>', self.body)
         if vm.backup and not forced and (action, vm.status) != ('stop', 'down'):
             refuse(409, machines.BACKUP)
+        reason = re.search(r'<reason>(.*)</reason>', self.body) if action == 'stop' else None
         try:
-            getattr(vm, action)()
+            getattr(vm, action)(*([html.unescape(reason[1])] if reason else []))
         except machines.Refused as refused:
             refuse(409, str(refused))
         self.engine.changed.notify_all()

@@ -6,6 +6,7 @@ Runs in a network and mount namespace of its own, with a socket in place of the 
 import os
 import pathlib
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -15,7 +16,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from harness.engine import Engine  # noqa: E402
-from harness.worker import DEAD, READY, Worker, drain  # noqa: E402
+from harness.worker import DEAD, READY, RESULTS, Worker, drain  # noqa: E402
 
 JOURNAL = '/run/systemd/journal/socket'
 RELEASES = ('3.5', '3.6', '4.1', '4.3', '4.4.7', '4.5')
@@ -97,6 +98,30 @@ def operations():
         check(f'{release}, {user}: off {keys} is {result}', got[0] == result and cause in got[2] and is_down == (result == 'off-proven'), got)
 
 
+def skipped_stop():
+    """The last reading says "up". Then a migration ends, and the engine accepts the stop without executing it."""
+    uuid = engine.tell('add crossing migrates=1')
+    got = once(USER, 'off', uuid, 30)
+    engine.tell('settle')
+    check('a stop that the engine skips is repeated', (got[0], engine.tell(f'status {uuid}'), engine.stops(uuid)) == ('off-proven', 'down', 2), got)
+    got = once(USER, 'off', engine.tell('add ordinary'), 30)
+    check('one that it executes is not watched', got[0] == 'off-proven' and got[4] < 10, got)
+
+
+def lost_requester():
+    uuid = engine.tell('add unwanted')
+    worker = new_worker(USER)
+    worker.send('off', uuid, 30)
+    worker.event()
+    worker.process.send_signal(signal.SIGSTOP)
+    worker.grant()
+    worker.socket.shutdown(socket.SHUT_WR)
+    worker.process.send_signal(signal.SIGCONT)
+    got = RESULTS[worker.event().result], engine.stops(uuid)
+    worker.end()
+    check('no stop is sent once the requester has left', got == ('failed', 0), got)
+
+
 def interrupted():
     """tests/unit/shared/test-remote-operation.c has the other moments and successors."""
     for successor in 'the same job', 'an idle worker':
@@ -130,6 +155,8 @@ engine = Engine('/run/engine')
 pings()
 lookups()
 operations()
+skipped_stop()
+lost_requester()
 interrupted()
 engine.process.stdin.close()
 engine.process.wait()
