@@ -258,14 +258,16 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
 
 	If an engine or another platform refuses the start for a minute, the guest stays off too. The reboot then has the result _off-start-failed_ in
-	*fence-virtctl history*. Remove the cause, and start the guest on the platform.
+	*fence-virtctl history*. Remove the cause, and start the guest on the platform. The same is needed if the platform stops the guest more than
+	ten minutes after the reboot has failed, or although it has reported an error.
 
 *Restart through another host*
 	Hosts that fence through an engine or a fence agent do not know of each other's restarts. Suppose that a _reboot_ through kvm1 has stopped web2, and
 	an _off_ through kvm2 succeeds before the restart. kvm1 then starts web2 in spite of the _off_. Normally, the restart follows at once. It can come a minute
-	later if the platform refuses it at first, and another minute later if the agent has given up on the _reboot_.
+	later if the platform refuses it at first, and another minute later if the agent has given up on the _reboot_. If the _reboot_ has failed while the
+	platform was still stopping web2, kvm1 starts web2 as soon as it is off, for ten minutes.
 
-	After a _reboot_, send an _off_ to the same host, or wait until the guest runs again.
+	After a _reboot_, even one that has failed, send an _off_ to the same host.
 
 *Slow start on a platform*
 	A platform can start a guest after an _off_ has succeeded. With fence agents, that needs a start that takes effect more than five minutes after the agent has

@@ -146,7 +146,8 @@ If the agent's _on_ times out or is killed, the platform may still start the mac
 runs and then stops it, or fails at its timeout. This also follows a start that Proxmox VE has refused, because _fence\_pve_ waits for that in the same way.
 
 If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
-without another stop.
+without another stop. If the platform is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is off.
+An _off_ through this host ends that.
 
 # SEE ALSO
 

@@ -92,7 +92,8 @@ fenced-manager repeats it for a minute, after which the machine stays down. Anot
 this host ends the repetition. For other hosts, see "Restart through another host" in *fence-virt*(7).
 
 If the requester has given up before the machine was down, the start waits up to a minute for its next attempt, which then succeeds
-without another stop.
+without another stop. If the engine is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is down.
+An _off_ through this host ends that. A machine that was stopped with another reason stays down.
 
 # SEE ALSO
 

@@ -24,6 +24,7 @@ typedef struct PowerOperation {
         bool ran; /* the agent has just reported it as on */
         bool switched_off; /* the agent found it running, and powered it off */
         bool may_have_acted; /* an "off" has failed or was interrupted, perhaps after it had reached the platform */
+        bool stop_may_come; /* an "off" has not been refused, so the platform may be executing it */
         uint64_t first_off_usec; /* when "off" was first run; its effect can outlast the agent */
         bool too_slow; /* the agent has reported success, but only after FenceAgent.gives_up_sec */
 } PowerOperation;
@@ -79,9 +80,13 @@ static int call_action(
         const Machine *machine = operation->machine;
         StateDir directory = remote_directory(DIR_DELEGATE);
 
-        if (wanted == POWER_OFF)
-                return agent_call(operation->delegate, job, machine->agent, "off", machine->plug, deadline,
-                        ret_output);
+        if (wanted == POWER_OFF) {
+                int status = agent_call(operation->delegate, job, machine->agent, "off", machine->plug,
+                        deadline, ret_output);
+
+                operation->stop_may_come = operation->stop_may_come || !was_refused(job, status);
+                return status;
+        }
         bool was_pending = start_is_pending(machine);
 
         remote_expect_start(directory, machine->uuid); /* this process may not outlive the agent */
@@ -199,6 +204,10 @@ static PowerState get_power(void *state, Job *job) {
         return agent_get_power(delegate, job, machine, false, half_time(job));
 }
 
+static bool has_stopped(void *state, Job *job) {
+        return get_power(state, job) == POWER_OFF;
+}
+
 static void switch_on(PowerOperation *operation, Job *job, RemoteOperation *op) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
 
@@ -260,14 +269,18 @@ static void switch_off(PowerOperation *operation, Job *job, RemoteOperation *op)
         PowerState power = get_power(operation->delegate, job);
 
         operation->ran = power == POWER_ON;
-        operation->may_have_acted = job->granted; /* it is resumed */
+        operation->may_have_acted = operation->stop_may_come = job->granted; /* it is resumed */
         if (operation->ran) {
                 remote_forget_left_off(remote_directory(DIR_DELEGATE), operation->machine->uuid);
                 remote_forget_start(remote_directory(DIR_DELEGATE), operation->machine->uuid);
         }
-        if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0 ||
-                                          change_power(operation, job, POWER_OFF, deadline) != POWER_OFF))
+        if (power != POWER_OFF && (operation->delegate->stuck || remote_begin(op, job, true) < 0))
                 return;
+        if (power != POWER_OFF && change_power(operation, job, POWER_OFF, deadline) != POWER_OFF) {
+                if (operation->stop_may_come)
+                        remote_expect_stop(op, job);
+                return;
+        }
         if (operation->switched_off || agent_kind(operation->machine->agent) == AGENT_POWER ||
                 (power == POWER_OFF && was_just_left_off(operation->machine, job)))
                 job_succeed(job, power == POWER_OFF ? WORKER_ALREADY_OFF : WORKER_OFF_PROVEN, PROOF);
@@ -300,13 +313,15 @@ static RemoteBackend remote_backend(Delegate *delegate) {
                 .state = delegate,
                 .act = execute_request,
                 .start = start_again,
-                .get_power = get_power };
+                .get_power = get_power,
+                .has_stopped = has_stopped };
 }
 
 void delegate_act(Delegate *delegate, Job *job) {
         const RemoteBackend backend = remote_backend(delegate);
 
         remote_act(&backend, job);
+        delegate->search_usec = 0;
 }
 
 void delegate_idle(Delegate *delegate) {

@@ -27,6 +27,16 @@ typedef enum SubmitStatus {
         SUBMIT_ACCEPTED,
 } SubmitStatus;
 
+typedef enum Change {
+        CHANGE_FAILED = 0,
+        CHANGE_PENDING, /* it has failed too, but the engine may still execute the action */
+        CHANGE_DONE,
+} Change;
+
+static Change failure_after(SubmitStatus submitted) {
+        return submitted > SUBMIT_RETRY ? CHANGE_PENDING : CHANGE_FAILED;
+}
+
 /* Begins the reason that is sent with an action; the action and the ID of the request follow. */
 #define REASON "fence-virt "
 
@@ -77,8 +87,8 @@ static bool stop_was_executed(const Engine *engine, const Job *job, const Vm *be
 }
 
 /* Submits the action until it is accepted, the deadline passes or the requester has gone, and polls until the VM is in the wanted state.
- * vm: its last status. On false the job's result is set. */
-static bool change_power(
+ * vm: its last status. Unless that is done, the job's result is set. */
+static Change change_power(
         Engine *engine, Job *job, Vm *vm, const char *verb, VmState wanted, uint64_t deadline) {
         char why[WORKER_MESSAGE_SIZE] = "Timed out before the engine received the request";
         SubmitStatus submitted = SUBMIT_RETRY;
@@ -99,7 +109,7 @@ static bool change_power(
                         (submitted != SUBMIT_ACCEPTED || !stop_was_executed(engine, job, &before, vm))) {
                         r = engine_settle_vm(engine, job, vm);
                         if (r < 0)
-                                return false;
+                                return failure_after(submitted);
                         if (vm_state(vm) != VM_DOWN && submitted != SUBMIT_REJECTED) {
                                 submitted = SUBMIT_RETRY;
                                 COPY_STRING(why,
@@ -107,11 +117,11 @@ static bool change_power(
                         }
                 }
                 if (r > 0 && vm_state(vm) == wanted)
-                        return true;
+                        return CHANGE_DONE;
                 if (r == 0)
                         job_fail(job, "The engine no longer shows the VM; its state is unconfirmed");
                 if (r == 0 || submitted == SUBMIT_REJECTED)
-                        return false;
+                        return failure_after(submitted);
                 if (job_has_lost_requester(job))
                         deadline = min_usec(deadline, now_monotonic());
                 if (now_monotonic() >= deadline + (submitted > SUBMIT_RETRY ? FINISH_USEC : 0)) {
@@ -123,7 +133,7 @@ static bool change_power(
                                 job_fail(job,
                                         "The engine accepted the %s action, but the status is still \"%s\"",
                                         verb, vm->status);
-                        return false;
+                        return failure_after(submitted);
                 }
                 sleep_usec(submitted == SUBMIT_ACCEPTED ? POLL_USEC : RETRY_USEC);
         }
@@ -199,6 +209,17 @@ static PowerState get_power(void *state, Job *job) {
         return vm_state(&vm) == VM_DOWN ? POWER_OFF : vm_power(&vm) == POWER_ON ? POWER_ON : POWER_UNKNOWN;
 }
 
+/* A stop has no reason if the host was too slow for the engine. */
+static bool has_stopped(void *state, Job *job) {
+        Engine *engine = state;
+        Vm vm;
+
+        select_login(engine, job);
+        return engine_get_vm(engine, job, job->input.request.uuid, &vm) > 0 &&
+               engine_settle_vm(engine, job, &vm) > 0 && vm_state(&vm) == VM_DOWN &&
+               (!vm.stop_reason[0] || starts_with(vm.stop_reason, REASON "reboot "));
+}
+
 /* True if the request applies to the VM's current instance. Otherwise sets the job's result. */
 static bool request_applies(const Engine *engine, Job *job, const Vm *vm) {
         if (vm_state(vm) == VM_DOWN) {
@@ -217,6 +238,7 @@ static bool request_applies(const Engine *engine, Job *job, const Vm *vm) {
 
 static void switch_off(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
+        bool is_resumed = job->granted; /* so a dead worker may have submitted the stop */
 
         if (!request_applies(engine, job, vm) || remote_begin(op, job, vm_power(vm) != POWER_OFF) < 0)
                 return;
@@ -225,8 +247,11 @@ static void switch_off(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
                 (!refresh_vm(engine, job, vm) || !request_applies(engine, job, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;
-        if (change_power(engine, job, vm, "stop", VM_DOWN, deadline))
+        Change change = change_power(engine, job, vm, "stop", VM_DOWN, deadline);
+        if (change == CHANGE_DONE)
                 job_succeed(job, ran ? WORKER_OFF_PROVEN : WORKER_ALREADY_OFF, PROOF);
+        else if ((change == CHANGE_PENDING || is_resumed) && ran)
+                remote_expect_stop(op, job);
 }
 
 static void switch_on(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
@@ -243,9 +268,9 @@ static void switch_on(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
                 return;
         /* Discard the saved memory, or the VM would resume work that has failed over. */
         if ((state == VM_SUSPENDED || state == VM_SUSPENDING) &&
-                !change_power(engine, job, vm, "stop", VM_DOWN, deadline))
+                change_power(engine, job, vm, "stop", VM_DOWN, deadline) != CHANGE_DONE)
                 return;
-        if (change_power(engine, job, vm, "start", VM_RUNNING, deadline))
+        if (change_power(engine, job, vm, "start", VM_RUNNING, deadline) == CHANGE_DONE)
                 job_succeed(job, WORKER_ON, PROOF);
 }
 
@@ -269,13 +294,15 @@ static RemoteBackend remote_backend(Engine *engine) {
                 .state = engine,
                 .act = execute_request,
                 .start = start_again,
-                .get_power = get_power };
+                .get_power = get_power,
+                .has_stopped = has_stopped };
 }
 
 void engine_act(Engine *engine, Job *job) {
         const RemoteBackend backend = remote_backend(engine);
 
         remote_act(&backend, job);
+        engine->search_usec = 0;
 }
 
 void engine_idle(Engine *engine) {

@@ -34,7 +34,7 @@ A command is a line of words, quoted as for a shell; it comes over `control` or 
     await REGEX [NUMBER]        answers when so many (1) such requests have come
 
 Keys of a VM:
-    id, name, status (up)
+    id, name, status (up), stop_reason
     takes=SECONDS|never (0)     until an operation completes; never: until "settle". As in a real engine the reply comes
                                 before that, says 200 and "complete", and the status is powering_down or powering_up
     meanwhile=STATUS            another status until then
@@ -182,7 +182,7 @@ class Control:
             elif key == 'status':
                 vm.coming = None
             elif key != 'meanwhile':
-                self.one_of(('id', 'name'), key)
+                self.one_of(('id', 'name', 'stop_reason'), key)
             if key in ('status', 'meanwhile'):
                 self.one_of(machines.STATUSES, value)
             setattr(vm, key, value)

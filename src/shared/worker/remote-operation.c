@@ -49,12 +49,13 @@ static bool fence_record_satisfies(StateDir directory, Job *job, const char *pro
         return true;
 }
 
-/* Change this whenever Progress changes. Files of other versions are ignored. */
+/* Change this whenever Progress or LateStop changes. Files of other versions are ignored. */
 #define PROGRESS_VERSION "remote 1"
 
 #define LOCK_SUFFIX       ".lock"
 #define LEFT_OFF_SUFFIX   ".off" /* has remote_left_off_usec() */
 #define STARTING_SUFFIX   ".starting" /* has the time of remote_expect_start() */
+#define STOPPING_SUFFIX   ".stopping" /* has a LateStop; locked by the worker that watches the machine */
 #define UNANSWERED_SUFFIX ".unanswered" /* exists until a requester has learnt of the stop for a reboot */
 
 /* How long a resumed operation may retry its action. */
@@ -71,6 +72,11 @@ static bool fence_record_satisfies(StateDir directory, Job *job, const char *pro
 #define START_PAUSE_MAX_USEC (8 * USEC_PER_SEC)
 /* No attempt begins later than this after the first. An "off" through another host cannot end the attempts, and would be undone. */
 #define START_REPEAT_USEC (60 * USEC_PER_SEC)
+
+/* How long and how often a machine is watched after a reboot has failed with its stop still in progress. */
+#define LATE_STOP_USEC       (600 * USEC_PER_SEC)
+#define LATE_STOP_POLL_USEC  (10 * USEC_PER_SEC)
+#define LATE_STOP_QUERY_USEC (150 * USEC_PER_SEC)
 
 /* A request announces itself with a read lock on this byte of the lock file, which ends with its process. */
 typedef enum LockWaiter {
@@ -94,6 +100,12 @@ typedef struct Progress {
         FenceRequest request;
         StoredResult result; /* PHASE_RECORDED */
 } Progress;
+
+typedef struct LateStop {
+        char version[16];
+        uint64_t failed_usec; /* CLOCK_BOOTTIME */
+        FenceRequest request;
+} LateStop;
 
 struct RemoteOperation {
         StateDir directory;
@@ -255,6 +267,23 @@ int remote_begin(RemoteOperation *op, Job *job, bool ran) {
         return 0;
 }
 
+static void forget_late_stop(StateDir directory, const char *uuid) {
+        (void) state_remove(directory, FILE_NAME(uuid, STOPPING_SUFFIX));
+}
+
+void remote_expect_stop(const RemoteOperation *op, const Job *job) {
+        const LateStop stop = { PROGRESS_VERSION, now_boottime(), job->input.request };
+
+        if (stop.request.action != ACTION_REBOOT)
+                return;
+        forget_late_stop(op->directory, stop.request.uuid); /* ends the watch for an earlier attempt */
+        _cleanup_close_ int fd =
+                state_open(op->directory, FILE_NAME(stop.request.uuid, STOPPING_SUFFIX), O_WRONLY | O_CREAT);
+        if (fd < 0 || pwrite(fd, &stop, sizeof(stop), 0) != sizeof(stop))
+                log_warning("Cannot note that %s needs a restart. Check the free space of /run",
+                        stop.request.uuid);
+}
+
 static void change_power(const RemoteBackend *backend, RemoteOperation *op, Job *job) {
         const FenceRequest *request = &job->input.request;
         bool was_running = op->progress.ran; /* when a dead worker began */
@@ -271,8 +300,10 @@ static void change_power(const RemoteBackend *backend, RemoteOperation *op, Job 
         mark_left_off(backend->directory, request->uuid);
         /* Never written in a later phase, when it would also cover requests for the restarted machine. */
         fence_record_write(backend->directory, request);
-        if (was_running || job->result.result == WORKER_OFF_PROVEN)
+        if (was_running || job->result.result == WORKER_OFF_PROVEN) {
                 save_phase(op, PHASE_DEAD);
+                forget_late_stop(backend->directory, request->uuid);
+        }
 }
 
 /* Workers block SIGTERM during a job. */
@@ -322,6 +353,7 @@ static bool start_repeatedly(const RemoteBackend *backend, RemoteOperation *op, 
         const char *uuid = job->input.request.uuid;
         uint64_t began_usec = now_monotonic();
 
+        forget_late_stop(backend->directory, uuid);
         for (uint64_t usec = START_PAUSE_MIN_USEC;; usec = min_usec(2 * usec, START_PAUSE_MAX_USEC)) {
                 remote_forget_left_off(backend->directory, uuid);
                 RemoteStart start = backend->start(backend->state, job);
@@ -519,6 +551,8 @@ void remote_act(const RemoteBackend *backend, Job *job) {
         }
         withdraw_announcements(&op);
         op.progress = (Progress){};
+        if (job->input.request.action == ACTION_OFF)
+                forget_late_stop(backend->directory, job->input.request.uuid);
         if (!is_already_fenced(backend, job))
                 run_operation(backend, &op, job);
 }
@@ -535,12 +569,87 @@ static bool next_abandoned(StateListing *listing, RemoteOperation *op) {
         return false;
 }
 
+/* Returns the locked file of the next late stop that no process watches, or a negative errno. */
+static int next_late_stop(StateListing *listing, LateStop *ret) {
+        for (const char *name; (name = state_next(listing));) {
+                if (strlen(name) <= WIRE_UUID_SIZE || !streq(name + WIRE_UUID_SIZE, STOPPING_SUFFIX))
+                        continue;
+                _cleanup_close_ int fd = state_open(listing->dir, name, O_RDWR);
+
+                if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) >= 0 &&
+                        pread(fd, ret, sizeof(*ret), 0) == sizeof(*ret) &&
+                        memcmp(ret->version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION)) == 0 &&
+                        now_boottime() < ret->failed_usec + LATE_STOP_USEC)
+                        return TAKE(fd, -1);
+        }
+        return -ENOENT;
+}
+
+/* For the file of a late stop, which a later operation removes. */
+static bool is_linked(int fd) {
+        struct stat st;
+
+        return fstat(fd, &st) >= 0 && st.st_nlink > 0;
+}
+
+/* Does nothing while another operation is in progress. */
+static void restart_after_late_stop(const RemoteBackend *backend, Job *job, int fd) {
+        _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
+        const FenceRequest *request = &job->input.request;
+
+        if (operation_open(backend->directory, request->uuid, &op) < 0 || operation_try_lock(&op) < 0 ||
+                is_unfinished(&op) || !is_linked(fd) ||
+                has_waiter(backend->directory, request->uuid, WAITER_OFF))
+                return;
+        if (start_repeatedly(backend, &op, job))
+                log_notice("Restarted %s, which went off after its reboot had failed.", request->name);
+        else
+                log_warning("%s went off after its reboot had failed, and could not be restarted: %s",
+                        request->name, job->result.message);
+}
+
+/* The machine's lock stays free meanwhile, so that the next attempt can stop it again. */
+static void watch_late_stop(const RemoteBackend *backend, const LateStop *stop, int fd) {
+        Job job = {
+                .fd = -1, .granted = true, .input = { .kind = WORKER_JOB_ACT, .request = stop->request }
+        };
+        uint64_t next_query_usec = 0;
+
+        for (; is_linked(fd) && !is_terminating() && now_boottime() < stop->failed_usec + LATE_STOP_USEC;
+                sleep_usec(POLL_USEC)) {
+                if (now_monotonic() < next_query_usec)
+                        continue;
+                job_reset(&job);
+                job.input.deadline_usec = now_monotonic() + LATE_STOP_QUERY_USEC;
+                if (job_check(&job) && backend->has_stopped(backend->state, &job))
+                        restart_after_late_stop(backend, &job, fd);
+                next_query_usec = now_monotonic() + LATE_STOP_POLL_USEC;
+        }
+}
+
+static void watch_late_stops(const RemoteBackend *backend) {
+        _cleanup_listing_ StateListing listing = state_list(backend->directory);
+        LateStop stop;
+
+        for (int fd; (fd = next_late_stop(&listing, &stop)) >= 0; safe_close(fd))
+                watch_late_stop(backend, &stop, fd);
+}
+
+static bool has_late_stop(StateDir directory) {
+        _cleanup_listing_ StateListing listing = state_list(directory);
+        _cleanup_close_ int fd = next_late_stop(&listing, &(LateStop){});
+
+        return fd >= 0;
+}
+
 void remote_finish(const RemoteBackend *backend, Audit *audit) {
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
         _cleanup_listing_ StateListing listing = state_list(backend->directory);
 
         while (next_abandoned(&listing, &op))
                 resume_abandoned(backend, &op, audit);
+        operation_close(&op);
+        watch_late_stops(backend);
 }
 
 static bool has_abandoned(StateDir directory) {
@@ -556,7 +665,8 @@ void remote_idle(const RemoteBackend *backend, uint64_t *next_usec) {
         if (now_monotonic() < *next_usec)
                 return;
         *next_usec = now_monotonic() + SEARCH_INTERVAL_USEC;
-        if (!has_abandoned(backend->directory) || audit_new(NULL, NULL, &audit) < 0)
+        if ((!has_abandoned(backend->directory) && !has_late_stop(backend->directory)) ||
+                audit_new(NULL, NULL, &audit) < 0)
                 return;
         (void) shutdown(WORKER_FD, SHUT_RDWR);
         remote_finish(backend, audit);

@@ -36,6 +36,8 @@ typedef struct RemoteBackend {
         RemoteStart (*start)(void *state, Job *job);
         /* The machine's state at a time after the request was received. Called without the lock. */
         PowerState (*get_power)(void *state, Job *job);
+        /* After remote_expect_stop(): true if the machine is off now, and nothing shows that somebody else wants that. Called without the lock. */
+        bool (*has_stopped)(void *state, Job *job);
 } RemoteBackend;
 
 /* RuntimeDirectory= of the unit, or else the fallback. */
@@ -50,6 +52,10 @@ int remote_begin(RemoteOperation *op, Job *job, bool ran);
 /* For a stop that may have taken effect, but has no proof: if it was for a reboot, starts the machine, so that the next attempt can fence it.
  * True if the machine runs. */
 bool remote_undo_stop(const RemoteBackend *backend, RemoteOperation *op, Job *job);
+
+/* For a stop that the platform may still execute after the operation has failed. If it was for a reboot, an idle worker watches the machine for
+ * ten minutes, and restarts it once it is off. An "off" ends that, and so does a later reboot that stops the machine. */
+void remote_expect_stop(const RemoteOperation *op, const Job *job);
 
 /* True if another operation may have started the machine since that time (CLOCK_BOOTTIME). */
 bool remote_was_started_since(const RemoteOperation *op, uint64_t usec);
@@ -70,11 +76,11 @@ void remote_expect_start(StateDir directory, const char *uuid);
 void remote_forget_start(StateDir directory, const char *uuid);
 bool remote_start_is_pending(StateDir directory, const char *uuid);
 
-/* Resumes the operations of dead workers. */
+/* Resumes the operations of dead workers, and watches the machines of remote_expect_stop(). */
 void remote_finish(const RemoteBackend *backend, Audit *audit);
 
 /* For WorkerBackend.idle. If there is such an operation, disconnects from the executor, so that no job waits for this process,
- * and resumes it. *next_usec limits the rate of the search, and is initially 0. */
+ * and resumes it. *next_usec limits the rate of the search, and is 0 initially and after an ACT job. */
 void remote_idle(const RemoteBackend *backend, uint64_t *next_usec);
 
 /* Records completed fences, for backends that cannot tell instances of a machine apart. A record satisfies requests

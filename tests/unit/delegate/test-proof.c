@@ -23,7 +23,9 @@ static unsigned off_sec, n_off_failures; /* how long each "off" action takes, an
 static unsigned status_sec, request_sec = 60;
 static unsigned n_starts, n_start_refusals; /* the "on" actions so far, and how many fail first */
 static unsigned start_sec; /* from an "on" action until the machine runs */
-static time_t start_due; /* 0: no start is in progress */
+static unsigned
+        late_stop_sec; /* if set: the "off" action times out, and the machine stops so long after its beginning */
+static time_t start_due, stop_due; /* 0: none is in progress */
 static uint64_t off_allowed_usec; /* of the last "off" action */
 static char last_input[256];
 static time_t clock_sec = 1000;
@@ -72,7 +74,11 @@ static int start(Subprocess *r) {
         return answer(r, "Success: Powered ON\n", 0);
 }
 
-static void finish_start(void) {
+static void finish_tasks(void) {
+        if (stop_due > 0 && clock_sec >= stop_due) {
+                stop_due = 0;
+                machine = STOPPED;
+        }
         if (start_due > 0 && clock_sec >= start_due) {
                 start_due = 0;
                 machine = RUNNING;
@@ -80,7 +86,7 @@ static void finish_start(void) {
 }
 
 int subprocess_run(Subprocess *r) {
-        finish_start();
+        finish_tasks();
         COPY_STRING(last_input, r->input);
         if (strstr(r->input, "action=status\n"))
                 clock_sec += status_sec;
@@ -95,6 +101,11 @@ int subprocess_run(Subprocess *r) {
         if (!strstr(r->input, "action=off\n"))
                 return answer(r, listing, 0);
         off_allowed_usec = r->deadline_usec - now_monotonic();
+        if (late_stop_sec > 0) {
+                stop_due = stop_due ?: clock_sec + late_stop_sec;
+                clock_sec += (time_t) (off_allowed_usec / USEC_PER_SEC) + 1;
+                return -ETIMEDOUT;
+        }
         clock_sec += off_sec;
         if (n_off_failures > 0) {
                 n_off_failures--;
@@ -341,8 +352,39 @@ Test(proof, no_start_follows_a_successful_off) {
                         e = run(d, WORKER_JOB_ACT, ACTION_OFF).result;
                 cr_expect_eq(e.result, rows[i].last, "row %zu: %u %s", i, e.result, e.message);
                 clock_sec += 3600;
-                finish_start();
+                finish_tasks();
                 cr_expect_eq(machine, STOPPED, "row %zu", i);
+                backend_delegate.close(d);
+        }
+}
+
+Test(proof, a_machine_that_goes_off_after_its_reboot_has_failed_is_restarted) {
+        static const struct {
+                Action first, second;
+                unsigned stop_sec;
+                State after;
+        } rows[] = {
+                { ACTION_REBOOT, ACTION_NULL, 200, RUNNING },
+                { ACTION_REBOOT, ACTION_REBOOT, 200, RUNNING },
+                { ACTION_REBOOT, ACTION_OFF, 200, STOPPED },
+                { ACTION_OFF, ACTION_NULL, 200, STOPPED },
+                { ACTION_REBOOT, ACTION_NULL, 1000, STOPPED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Delegate *d = configure("fence_pve");
+
+                machine = RUNNING;
+                late_stop_sec = rows[i].stop_sec;
+                cr_expect_eq(
+                        run(d, WORKER_JOB_ACT, rows[i].first).result.result, WORKER_FAILED, "row %zu", i);
+                if (rows[i].second != ACTION_NULL)
+                        (void) run(d, WORKER_JOB_ACT, rows[i].second);
+                backend_delegate.idle(d);
+                clock_sec += 3600;
+                finish_tasks();
+                backend_delegate.idle(d);
+                cr_expect_eq(machine, rows[i].after, "row %zu", i);
                 backend_delegate.close(d);
         }
 }

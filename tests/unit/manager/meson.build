@@ -7,4 +7,4 @@ foreach name : ['settings', 'http', 'reply']
                         link_args: '-Wl,--no-gc-sections'),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')
 endforeach
-test('manager-releases', find_program('releases.py'), args: fenced_manager, protocol: 'tap', suite: 'root')
+test('manager-releases', find_program('releases.py'), args: fenced_manager, protocol: 'tap', suite: 'root', timeout: 120)

@@ -122,6 +122,32 @@ def lost_requester():
     check('no stop is sent once the requester has left', got == ('failed', 0), got)
 
 
+def late_stop():
+    """The reboot fails because the engine stops showing the machine. It is down when it is shown again."""
+    for what, reason, wanted in ('is restarted', '', 'up'), ('stays down if somebody else has stopped it', 'stop_reason=maintenance', 'down'):
+        uuid = engine.tell('add late takes=never')
+        worker = new_worker(USER)
+        worker.send('reboot', uuid, 30)
+        worker.event()
+        worker.grant()
+        engine.tell(f'await POST.*{uuid}/stop')
+        while engine.tell(f'status {uuid}') != 'powering_down':
+            time.sleep(0.01)
+        engine.tell(f'set {uuid} granted=no')
+        result = RESULTS[worker.event().result]
+        worker.process.kill()   # its successor reads the status at once
+        worker.end()
+        engine.tell(f'set {uuid} granted=yes takes=0 status=down stopped=60 {reason}')
+        engine.tell('forget')
+        worker = new_worker(USER)
+        worker.do('ping', '', 30)
+        engine.tell(f'await GET.*{uuid}')
+        worker.process.terminate()
+        worker.process.wait(30)
+        got = result, engine.tell(f'status {uuid}')
+        check(f'a machine that goes down after its reboot has failed {what}', got == ('failed', wanted), got)
+
+
 def interrupted():
     """tests/unit/shared/test-remote-operation.c has the other moments and successors."""
     for successor in 'the same job', 'an idle worker':
@@ -158,6 +184,7 @@ operations()
 skipped_stop()
 lost_requester()
 interrupted()
+late_stop()
 engine.process.stdin.close()
 engine.process.wait()
 print(f'1..{n_checks}')
