@@ -153,7 +153,7 @@ continues the list. Ambiguous text loads with a warning:
 
 *OperationTimeoutSec=*
 	Timeout for one operation, including the wait for a lost host; 1 s to 10 min. Keep it below the agent's timeout (30 s),
-	so that the guest receives the result. Default: _28_, or _148_ with _Backend=delegate_. With an engine or fence agents, the
+	so that the guest receives the result. Default: _28_, or _148_ with an engine or fence agents. With those, the
 	fence device that *fence-virtctl add* prints has timeouts that match this setting.
 
 *ConnectTimeoutSec=*

@@ -85,6 +85,12 @@ out or its requester leaves. During a backup, the stop is forced, which may make
 A machine that was started after the request was made is spared, and the request fails. The engine reports start times in
 whole seconds, so an instance started within two seconds may still be fenced.
 
+# TIMEOUTS
+
+A fence makes at least four calls to the engine, and may have to log in first. Each call may take 58 seconds. The default of
+_OperationTimeoutSec=_ is 148 seconds, and the fence device that *fence-virtctl add* prints has timeouts to match. No stop is sent once the
+requester has left.
+
 # RESTARTS
 
 A _reboot_ succeeds once the machine is down. If the engine refuses the start, as during a backup or while no host has enough memory,

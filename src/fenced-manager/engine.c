@@ -9,8 +9,8 @@
 #define API        "/ovirt-engine/api"
 #define LEGACY_API "/api"
 
-/* An engine that takes longer for one call is considered hung. */
-#define CALL_TIMEOUT_USEC (20 * USEC_PER_SEC)
+/* An engine that takes longer for one call is considered hung. Pacemaker would give fence_rhevm 60 seconds for all its calls. */
+#define CALL_TIMEOUT_USEC (58 * USEC_PER_SEC)
 #define LOG_OUT_USEC      USEC_PER_SEC
 
 enum { URL_SIZE = 2048 };

@@ -239,11 +239,12 @@ static bool request_applies(const Engine *engine, Job *job, const Vm *vm) {
 static void switch_off(Engine *engine, Job *job, RemoteOperation *op, Vm *vm) {
         uint64_t deadline = job->input.deadline_usec; /* remote_begin() changes it */
         bool is_resumed = job->granted; /* so a dead worker may have submitted the stop */
+        uint64_t read_usec = now_boottime();
 
         if (!request_applies(engine, job, vm) || remote_begin(op, job, vm_power(vm) != POWER_OFF) < 0)
                 return;
         /* Waiting for the grant may have made the status stale. */
-        if (now_boottime() > engine->received_usec + STATUS_MAX_AGE_USEC &&
+        if (now_boottime() > read_usec + STATUS_MAX_AGE_USEC &&
                 (!refresh_vm(engine, job, vm) || !request_applies(engine, job, vm)))
                 return;
         bool ran = vm_power(vm) != POWER_OFF;

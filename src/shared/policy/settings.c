@@ -15,8 +15,8 @@ enum { WORKERS_MIN = 2, WORKERS_MAX = 64 };
 
 /* Just below the agent's default timeout. */
 #define OPERATION_TIMEOUT_USEC (28 * USEC_PER_SEC)
-/* A fence runs the platform's agent twice, and Pacemaker would give one run 60 seconds. */
-#define DELEGATE_OPERATION_TIMEOUT_USEC (148 * USEC_PER_SEC)
+/* A fence makes up to twice as many calls to a platform as the platform's own agent, which Pacemaker would give 60 seconds. */
+#define PLATFORM_OPERATION_TIMEOUT_USEC (148 * USEC_PER_SEC)
 
 static const char *const backend_names[_BACKEND_KIND_MAX] = {
         [BACKEND_AUTO] = "auto",
@@ -561,8 +561,8 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error) {
         if (s->backend == BACKEND_AUTO)
                 s->backend = backend_kind_detect(root, s->only_host, &s->backend_why);
-        if (s->backend == BACKEND_DELEGATE && !s->has_operation_timeout)
-                s->operation_timeout_usec = DELEGATE_OPERATION_TIMEOUT_USEC;
+        if (backend_kind_is_remote(s->backend) && !s->has_operation_timeout)
+                s->operation_timeout_usec = PLATFORM_OPERATION_TIMEOUT_USEC;
         return backend_kind_fits(s->backend, root)
                        ? 0
                        : conf_refuse(ret_error, conf_path, 0,

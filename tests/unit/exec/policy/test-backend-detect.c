@@ -143,7 +143,8 @@ Test(backend_detect, only_the_default_timeout_depends_on_the_backend) {
                 const char *text;
                 uint64_t sec;
         } rows[] = {
-                { "[Executor]\nBackend=ovirt\n", 28 },
+                { "[Executor]\nBackend=libvirt\n", 28 },
+                { "[Executor]\nBackend=ovirt\n", 148 },
                 { "[Executor]\nBackend=delegate\n", 148 },
                 { "[Executor]\nBackend=delegate\nOperationTimeoutSec=28\n", 28 },
         };
