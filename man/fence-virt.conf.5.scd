@@ -163,7 +163,8 @@ continues the list. Ambiguous text loads with a warning:
 	Default: _900ms_.
 
 *WorkersMax=*
-	Maximum number of concurrent operations per hypervisor or engine; 2 to 64. Default: _16_.
+	Maximum number of concurrent operations per hypervisor or engine; 2 to 64. Default: _16_. With an engine or fence agents,
+	_status_, _list_ and _monitor_ leave a quarter of them to fences.
 
 # [Amqp]
 

@@ -30,6 +30,7 @@ typedef struct TaskRequest {
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
+        bool precedes_act; /* RESOLVE: for a request that changes the power state */
         Action fence; /* ABSENCE: ACTION_OFF or ACTION_REBOOT if the proof answers such a request */
         Trace trace; /* of the request that it serves */
         const NodeClaim *claim; /* RESOLVE: a peer that disputes it answers "ambiguous". May be NULL */

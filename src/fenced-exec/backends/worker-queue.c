@@ -32,6 +32,7 @@ typedef struct QueuedJob {
         bool is_hung_up; /* its requester has left, which each of its workers is told. They can get no other job */
         bool is_notified; /* its handler knows that the backend is unresponsive */
         bool awaits_restart;
+        bool is_inquiry; /* for a platform, and no operation waits for it */
         bool was_passed_over; /* no worker was free when it was submitted */
         unsigned attempts;
         TAILQ_ENTRY(QueuedJob) entry; /* of `waiting` or `active` */
@@ -430,10 +431,27 @@ static bool keeps_a_worker(const WorkerQueue *q) {
         return q->is_direct && q->rechecks;
 }
 
-/* Reserves a quarter of the workers for read-only jobs. */
+static unsigned count_inquiries(const WorkerQueue *q) {
+        const QueuedJob *job;
+        unsigned n = 0;
+
+        TAILQ_FOREACH(job, &q->active, entry)
+                n += job->is_inquiry && !job->late;
+        return n;
+}
+
+/* Reserves a quarter of the workers for read-only jobs. Another quarter is kept from inquiries, which a platform that hangs would otherwise
+ * let delay the fences on another. */
+static bool has_used_share(const WorkerQueue *q, const QueuedJob *job) {
+        unsigned share = q->workers_max - (q->workers_max + 3) / 4;
+
+        if (job_needs_grant(job))
+                return q->n_acting >= share;
+        return job->is_inquiry && job != q->ping && count_inquiries(q) >= share;
+}
+
 static int on_dispatch(sd_event_source *source, void *userdata) {
         WorkerQueue *q = userdata;
-        unsigned acting_max = q->workers_max - (q->workers_max + 3) / 4;
         uint64_t now = event_now(q->backend.event);
         QueuedJob *job, *next;
         bool busy = false;
@@ -441,7 +459,7 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
         backend_ref(&q->backend); /* a job that ends here may hold the last reference */
         for (job = TAILQ_FIRST(&q->waiting); job && !busy; job = next) {
                 next = TAILQ_NEXT(job, entry);
-                if (!job_needs_grant(job) || q->n_acting < acting_max)
+                if (!has_used_share(q, job))
                         busy = !dispatch_one(q, job, now);
         }
         trace_waiting_jobs(q);
@@ -512,6 +530,7 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                          (request->fence == ACTION_OFF ? WORKER_JOB_CANCELS_START : 0),
                 .ended_here_usec = q->ended_here_usec,
         };
+        job->is_inquiry = q->kind->is_platform && !job_needs_grant(job) && !request->precedes_act;
         if (request->request)
                 job->message.request = *request->request;
         if (request->kind == WORKER_JOB_ACT)

@@ -530,7 +530,8 @@ static TaskRequest task_request_of(const RequestContext *request) {
                         .labels = wants_labels(request), .trace = trace };
         return (TaskRequest){ WORKER_JOB_RESOLVE, fence->deadline_usec,
                 .target = request->decision.step == STEP_VERIFY ? fence->uuid : fence->target,
-                .claim = &request->claim, .labels = wants_labels(request), .trace = trace };
+                .claim = &request->claim, .labels = wants_labels(request),
+                .precedes_act = action_changes_power((Action) fence->action), .trace = trace };
 }
 
 /* With peers, a status request first asks only the host where the domain was found last. */

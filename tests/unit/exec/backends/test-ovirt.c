@@ -148,6 +148,25 @@ Test(ovirt, a_hung_worker_is_unresponsive_after_the_connect_timeout) {
         end(&f);
 }
 
+Test(ovirt, hung_inquiries_leave_a_worker_for_a_fence) {
+        const TaskRequest request = { WORKER_JOB_RESOLVE, now_monotonic() + LOOP_LIMIT_USEC, .target = "vm1",
+                .precedes_act = true };
+        Outcome hung[8], lookup = {}, act;
+        Fixture f;
+
+        start(&f, "good", LOOP_LIMIT_USEC);
+        for (size_t i = 0; i < ELEMENTSOF(hung); i++)
+                ask(f.backend, WORKER_JOB_RESOLVE, "hang", 2 * LOOP_LIMIT_USEC, &hung[i]);
+        cr_assert_eq(task_new(f.backend, &request, &handler, &lookup, &lookup.job), 0);
+        ask(f.backend, WORKER_JOB_ACT, VM1, LOOP_LIMIT_USEC, &act);
+        loop_until(f.event, lookup.n && act.n);
+        cr_expect_eq(lookup.event.result, WORKER_FOUND);
+        cr_expect_eq(act.event.result, WORKER_OFF_PROVEN);
+        for (size_t i = 0; i < ELEMENTSOF(hung); i++)
+                task_cancel(hung[i].job);
+        end(&f);
+}
+
 Test(ovirt, a_missing_socket_fails_the_job_at_once_and_is_named) {
         Outcome o;
         Fixture f;
