@@ -191,6 +191,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                         ", name resolution and the firewall" },
         [PROBLEM_BACKEND_UNREACHABLE_DELEGATE] = { "backend-unreachable/delegate", FAIL,
                 .cure = "check the platform, and the agent's options in " DELEGATE_CONF },
+        [PROBLEM_ANY_PLATFORM_SLOW] = { "any/platform-slow", FAIL,
+                .cure = "wait longer: fence-virtctl status --timeout=60. If that is too short too, check the fence device's monitor "
+                        "in the guests' cluster, which waits as long as a fence" },
         [PROBLEM_ANY_LIBVIRT_SESSION] = { "any/libvirt-session", FAIL, .cause = "fence-virt cannot reach the libvirt of a user's session",
                 .cure = "let fence_virsh do that as this user: see \"Guests of a user session\" in the guide migration.md" },
         [PROBLEM_BACKEND_TIMEOUT] = { "backend-timeout", FAIL, "{subject} did not answer in time",

@@ -245,6 +245,8 @@ FINDS(libvirt_is_stopped, PROBLEM_BACKEND_UNREACHABLE, FAILS, "libvirt is not ru
 FINDS(libvirt_waits_for_a_hook, PROBLEM_BACKEND_UNREACHABLE_HOOK, FAILS, "pgrep", fail_libvirt(PROBLEM_BACKEND_UNREACHABLE)->waits_for_hook = true)
 FINDS(libvirt_is_slow, PROBLEM_BACKEND_TIMEOUT, FAILS, "--timeout=30", fail_libvirt(PROBLEM_BACKEND_TIMEOUT))
 FINDS(libvirt_is_slow_even_for_doctor, PROBLEM_BACKEND_TIMEOUT, FAILS, "systemctl restart libvirtd", ask_doctor(); fail_libvirt(PROBLEM_BACKEND_TIMEOUT))
+FINDS(a_platform_is_slow, PROBLEM_BACKEND_TIMEOUT, FAILS, "--timeout=60",
+        f->executor.backend = BACKEND_DELEGATE; add_finding(PROBLEM_BACKEND_TIMEOUT, "Fence agents", "", ""))
 FINDS(the_engine_refuses_the_login, PROBLEM_BACKEND_UNREACHABLE_ENGINE_LOGIN, FAILS, "Password=",
         f->executor.backend = BACKEND_OVIRT; add_finding(PROBLEM_BACKEND_UNREACHABLE, "https://engine", "401", "engine-login"))
 FINDS(the_template_of_a_helper_is_masked, PROBLEM_BACKEND_READ_ONLY, FAILS, "fence-virt-change@.service is masked",

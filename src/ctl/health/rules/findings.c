@@ -123,6 +123,8 @@ static void explain(const HostFacts *f, const Finding *finding, Problem *p) {
                 explain_libvirt(f, finding, p);
                 break;
         case PROBLEM_BACKEND_TIMEOUT:
+                if (backend_kind_is_remote(f->executor.backend) && !is_local_uri(finding->subject))
+                        problem_amend(p, PROBLEM_ANY_PLATFORM_SLOW);
                 explain_libvirt(f, finding, p);
                 break;
         case PROBLEM_BACKEND_READ_ONLY:
