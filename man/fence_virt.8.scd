@@ -49,7 +49,8 @@ Parameter names for standard input are shown in brackets. Long options also take
 	Delay before _off_, _on_ and _reboot_. Default: 0.
 
 *-W*, *--isolation-delay*=_SECONDS_ [_isolation\_delay_]
-	A further delay if this node has lost its network, see A NODE WITHOUT A NETWORK. 0 turns that check off. Default: 25.
+	How long this node waits at most if it has lost its network, see A NODE WITHOUT A NETWORK. 0 turns that check off. By default, the
+	wait follows from the cluster's delays.
 
 *-O*, *--start-if-off* [_start\_if\_off_]
 	A _reboot_ leaves a domain off that was off. With this option, the agent asks for the status after a successful _reboot_, and for
@@ -139,29 +140,57 @@ It reports nothing while *crm_node*(8) has another name for this node than coros
 
 When a cluster of two nodes splits, each node asks to fence the other. A channel and vsock still work for a node that has lost its
 network, and if that node wins, no client reaches the service. So before an _off_ or _reboot_ over a channel or vsock, whether
-selected or detected, the agent looks at its own network. If corosync runs, with however many nodes, it waits for _isolation\_delay_ in each of these cases:
+selected or detected, the agent looks at its own network. If corosync runs, it lets a healthy node fence first in each of these cases:
 
 - Every address that corosync uses is gone, or is on an interface without a carrier. The transport _udp_ then moves to the
   loopback address, which counts too.
-- The node has default gateways, and none answers ARP or neighbor discovery within two seconds. An answer from the guest's own tap
-  device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
-- The node's firewall refuses to send to corosync on every other node, and to UDP port 9 of every default gateway of the same address
+- The node's firewall refuses to send to corosync on every other node, and also a reply from UDP port 9 to every default gateway of the same address
   family. This needs such a gateway, and numeric addresses in _corosync.conf_ or names from _/etc/hosts_.
+- The node has default gateways, none answers ARP or neighbor discovery within two seconds, and it is not among a majority of the nodes. An answer from
+  the guest's own tap device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
 
-It logs the reason to standard error and to syslog. It then asks in any case, so one node survives even if both have waited. A gateway
-that has failed, or that runs on a lost host, delays each fence in this way. What the agent cannot read, as without root, is no reason to wait.
+The last case is weak evidence, since the gateway itself may have failed. What the agent cannot read, as without root, is no reason to wait. It logs the
+reason for a wait to standard error and to syslog. A _monitor_ logs a warning there if it finds one of these cases, but succeeds.
 
-The delay must be some ten seconds longer than the sum of those that hold back the healthy node: _priority-fencing-delay_, _pcmk\_delay\_base_,
-_pcmk\_delay\_max_ and *-w*. It is added to *-w*. Pacemaker's timeout for the action should exceed the sum of *-w*, *-W* and *-t*, and four
-seconds more with *-O*. If it is shorter than the delay, a node that waits never fences. The defaults suit _priority-fencing-delay=15s_ and Pacemaker's timeout of 60 seconds.
+The agent reads the cluster's delays with *cibadmin*(8): _priority-fencing-delay_, and the longest _pcmk\_delay\_base_, _pcmk\_delay\_max_ and _delay_
+of any fence device. With weak evidence it waits 40 seconds longer than those can last together. With strong evidence it also outlasts a node
+that has weak evidence.
+
+[[ *delays*
+:[ *weak evidence*
+:[ *strong evidence*
+|  none
+:  40 s
+:  80 s
+|  15 s
+:  55 s
+:  125 s
+|  90 s, also assumed if the CIB cannot be read
+:  130 s
+:  350 s
+
+The node then asks in any case, after its own *-w*, so one node survives even if both have waited. It asks earlier in these cases:
+
+- Its network is back. A node that _priority-fencing-delay_, or else _pcmk\_delay\_base_, has held back first repeats that delay. So after an outage of both
+  nodes, the preferred one still wins.
+- The host reports the target as off.
+- Pacemaker is about to give up. The wait ends halfway through the last attempt but one of _stonith-max-attempts_.
+
+Pacemaker ends an agent at its timeout, and the next attempt continues the wait from _/run/fence\_virt.race1_. The fencing history shows the earlier attempts as
+failed. With fencing levels, Pacemaker tries the next level after each of them.
+
+A timeout that is short beside the delays can still let the wrong one of two nodes with network faults survive. With 20 seconds, the attempts can run out
+before strong evidence has outlasted weak evidence. And the preferred node cannot ask if its network returns while _pcmk\_delay\_max_ delays its next attempt.
 
 The agent does not notice:
 
 - A fault beyond the gateway, or a firewall that drops only incoming packets.
-- A fault outside the guest that leaves corosync its carrier, if the node has no default gateway, or has one that still answers, as on a
-  second card for management. A gateway with a static neighbor entry counts as one that answers, and so does a default route
-  without a gateway, such as that of a VPN.
+- A fault outside the guest that leaves corosync its carrier, if the node has no default gateway but an address of its own, or has one that still
+  answers, as on a second card for management. On a card with a carrier, a gateway with a static neighbor entry counts as one that answers, and so does a
+  default route without a gateway, such as that of a VPN.
 - Any fault if corosync uses SCTP.
+
+A firewall without connection tracking that refuses UDP to the gateway looks like one that drops everything once it also blocks corosync.
 
 # KEY
 
@@ -280,6 +309,9 @@ only that domain, so that Pacemaker does not use the device for other nodes.
 _/usr/lib/udev/rules.d/60-fence-virt.rules_
 	Assigns virtio ports named _org.fencevirt.\*_ to the group _fence-virt_, whose members thus have this machine's
 	fencing rights. Ttys belong to the group _dialout_.
+
+_/run/fence\_virt.race1_
+	The last wait of a node without a network.
 
 # EXAMPLES
 

@@ -6,11 +6,13 @@
 #include "conf/corosync-conf.h"
 
 #include <assert.h>
+#include <glob.h>
 #include <stdio.h>
 
 #include <linux/if.h>
 
 #define COROSYNC_PID_FILE "/var/run/corosync.pid"
+#define RING_FILES        "/var/lib/corosync/ringid_*"
 #define BLANKS            " \t\r"
 
 enum { SOCKETS_MAX = 1024, HOSTS_SIZE_MAX = 1 << 20, HEX_WORD_LENGTH = 8 };
@@ -39,6 +41,22 @@ bool cluster_is_running(void) {
         _cleanup_close_ int fd = open_corosync_fds();
 
         return fd >= 0;
+}
+
+/* corosync writes that file for each membership. Others are left from earlier node IDs. */
+Membership cluster_membership(void) {
+        _cleanup_(globfree) glob_t files = {};
+        uint64_t newest_usec = 0, now_usec = clock_usec(CLOCK_REALTIME);
+
+        (void) glob(RING_FILES, GLOB_NOSORT, NULL, &files);
+        for (size_t i = 0; i < files.gl_pathc; i++) {
+                uint64_t usec = file_time(AT_FDCWD, files.gl_pathv[i]);
+
+                if (usec > newest_usec && usec != UINT64_MAX)
+                        newest_usec = usec;
+        }
+        return (Membership){ newest_usec,
+                newest_usec > 0 && newest_usec < now_usec ? now_usec - newest_usec : 0 };
 }
 
 static bool read_corosync_sockets(Inodes *sockets) {

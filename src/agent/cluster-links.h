@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds the addresses that this node's corosync uses, and those of the other nodes, without a name server or another program. */
+/* Finds the addresses that this node's corosync uses, those of the other nodes, and its last change of membership, without a name server or another program. */
 
 #include "isolation.h"
 
 #include <ifaddrs.h>
 
 bool cluster_is_running(void);
+
+Membership cluster_membership(void);
 
 /* Fills in the links, with their faults except LINK_PEERS_BLOCKED. Their addresses are those of corosync's sockets, because
  * corosync.conf may have names. There are none if corosync does not run, or anything cannot be read. */

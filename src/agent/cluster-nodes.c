@@ -150,16 +150,21 @@ static bool has_pacemaker_other_name(const ClusterMap *map, uint64_t deadline_us
         return false;
 }
 
-static void gather(const void *userdata, size_t index, void *result) {
+/* Has no nodes on any failure. */
+static ClusterMap read_map(uint64_t deadline_usec) {
         _cleanup_(subprocess_done) Subprocess cmap = { "corosync-cmapctl", .input = "",
-                .deadline_usec = now_monotonic() + MAP_USEC, .watch = -1 };
+                .deadline_usec = deadline_usec, .watch = -1 };
+
+        return subprocess_run(&cmap) == 0 ? cluster_map_parse(cmap.output) : (ClusterMap){};
+}
+
+static void gather(const void *userdata, size_t index, void *result) {
+        uint64_t deadline_usec = now_monotonic() + MAP_USEC;
+        const ClusterMap map = read_map(deadline_usec);
         Probes probes = {};
 
-        if (subprocess_run(&cmap) != 0)
-                return;
-        const ClusterMap map = cluster_map_parse(cmap.output);
         /* Debian's default configuration has one node, called node1. */
-        if (map.n < 2 || has_pacemaker_other_name(&map, cmap.deadline_usec))
+        if (map.n < 2 || has_pacemaker_other_name(&map, deadline_usec))
                 return;
         for (; probes.n < map.n; probes.n++)
                 probes.list[probes.n].node = &map.nodes[probes.n];
@@ -178,4 +183,22 @@ NodeReport cluster_nodes_report(void) {
         if (r < 0)
                 log_full_errno(LOG_DEBUG, r, "Cannot examine the cluster's nodes, ignoring: %m");
         return report;
+}
+
+static void count_members(const void *userdata, size_t index, void *result) {
+        const ClusterMap map = read_map(now_monotonic() + MAP_USEC);
+        size_t n = 0;
+
+        for (const ClusterNode *node = map.nodes; node < map.nodes + map.n; node++)
+                n += node->has_joined;
+        if (2 * n > map.n)
+                *(Partition *) result = n == map.n ? PARTITION_ALL : PARTITION_MAJORITY;
+}
+
+Partition cluster_partition(void) {
+        const ChildCall call = { count_members, .result_size = sizeof(Partition),
+                .deadline_usec = now_monotonic() + REPORT_USEC };
+        Partition partition = PARTITION_NO_MAJORITY;
+
+        return child_call(&call, &partition) >= 0 ? partition : PARTITION_NO_MAJORITY;
 }

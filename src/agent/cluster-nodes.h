@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds out which machines the nodes of this node's cluster are, for the host. */
+/* Asks corosync for the nodes of this node's cluster, and finds out for the host which machines they are. */
 
 #include "protocol/node-report.h"
+#include "race-rule.h"
 
 /* Has this node, and the others that answer on its link. Reports nothing on any failure. */
 NodeReport cluster_nodes_report(void);
+
+Partition cluster_partition(void);

@@ -26,7 +26,7 @@ static bool blocks_gateways(const NetworkFacts *f, int family) {
         size_t n = 0;
 
         for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++) {
-                if (gateway->address.any.sa_family != family)
+                if (gateway->address.any.sa_family != family || gateway->fault == GATEWAY_SILENT)
                         continue;
                 if (gateway->fault != GATEWAY_BLOCKED)
                         return false;
@@ -45,7 +45,7 @@ Isolation isolation_judge(const NetworkFacts *f) {
                 return ISOLATION_LINKS_DOWN;
         if (f->n_gateways > 0 && count_gateways(f, GATEWAY_SILENT) == f->n_gateways)
                 return ISOLATION_GATEWAY_SILENT;
-        /* Neither refusal is enough by itself. A hardened firewall refuses the gateway, and one that blocks only the other nodes leaves
+        /* Neither refusal is enough by itself. A hardened firewall without state refuses the gateway, and one that blocks only the other nodes leaves
          * this one its clients. */
         for (const ClusterLink *link = f->links; link < f->links + f->n_links; link++)
                 if (link->fault == LINK_NO_FAULT ||
@@ -53,6 +53,13 @@ Isolation isolation_judge(const NetworkFacts *f) {
                                 !blocks_gateways(f, link->address.any.sa_family)))
                         return ISOLATION_NONE;
         return ISOLATION_FIREWALL;
+}
+
+/* A gateway can fail by itself, or be an address of the node that was lost. If most nodes hear this one, its network works. */
+Suspicion isolation_suspicion(Isolation isolation, Partition partition) {
+        if (isolation == ISOLATION_GATEWAY_SILENT)
+                return partition == PARTITION_NO_MAJORITY ? SUSPICION_WEAK : SUSPICION_NONE;
+        return isolation == ISOLATION_NONE ? SUSPICION_NONE : SUSPICION_STRONG;
 }
 
 void isolation_describe(const NetworkFacts *f, Isolation isolation, char ret[static ISOLATION_TEXT_SIZE]) {

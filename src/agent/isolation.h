@@ -1,17 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Decides whether this node has reason to think that it has lost its own network. No I/O; network-facts.h gathers the facts.
- *
- * A channel works without a network. So this can happen in a cluster of two nodes:
- *
- *   1. The node that runs the service loses its network.
- *   2. Each node asks to fence the other. The healthy one asks later, since the service gives its peer the priority.
- *   3. The isolated node survives, and no client reaches the service.
- *
- * An isolated node therefore asks later still. It never refuses, since the other node may be isolated too, or dead. */
+/* Decides whether this node has reason to think that it has lost its own network. No I/O; network-facts.h gathers the facts, and
+ * race-rule.h says what follows. */
 
 #include "basic/ip-address.h"
+#include "race-rule.h"
 
 enum { CLUSTER_LINKS_MAX = 8, GATEWAYS_MAX = 16, ISOLATION_TEXT_SIZE = 256 };
 
@@ -26,8 +20,8 @@ typedef enum LinkFault {
 
 typedef enum GatewayFault {
         GATEWAY_NO_FAULT = 0,
-        GATEWAY_SILENT, /* it does not answer ARP or neighbor discovery */
-        GATEWAY_BLOCKED, /* this node's firewall refuses a datagram to it, as a hardened one always does */
+        GATEWAY_SILENT, /* it does not answer ARP or neighbor discovery, or its interface has no carrier */
+        GATEWAY_BLOCKED, /* this node's firewall refuses even a reply to it */
 } GatewayFault;
 
 typedef struct ClusterLink {
@@ -57,6 +51,9 @@ typedef enum Isolation {
 } Isolation;
 
 Isolation isolation_judge(const NetworkFacts *facts);
+
+/* The partition matters only for ISOLATION_GATEWAY_SILENT. */
+Suspicion isolation_suspicion(Isolation isolation, Partition partition);
 
 /* The evidence, as a clause for the log. `isolation` is what isolation_judge() has returned, and not ISOLATION_NONE. */
 void isolation_describe(

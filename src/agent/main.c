@@ -2,20 +2,18 @@
 
 /* The fence agent, installed as fence_virt and fence_xvm. */
 
-#include "basic/child.h"
 #include "basic/log.h"
 #include "basic/wait.h"
 #include "key-file.h"
-#include "network-facts.h"
 #include "options.h"
 #include "protocol/auth.h"
+#include "race-wait.h"
 #include "retry.h"
 #include "transport.h"
 #include "version.h"
 
 #include <signal.h>
 #include <stdio.h>
-#include <syslog.h>
 
 enum { EXIT_OFF = 2, EXIT_DENIED = 3, EXIT_NO_REPLY = 255, INPUT_MAX = 64 * 1024 };
 
@@ -131,44 +129,17 @@ static void log_no_transport(const Options *o) {
                 text, o->key_file);
 }
 
-static void write_to_syslog(const void *message, size_t index, void *result) {
-        openlog(NULL, 0, LOG_DAEMON);
-        syslog(LOG_WARNING, "%s", (const char *) message);
-}
+/* The delays decide the winner of a fence race. They add up, so that the second still decides between two isolated nodes. */
+static void delay_request(const Transport *t, const RequestSpec *spec) {
+        const Options *o = spec->options;
+        bool minds_network = t->works_without_network && o->isolation_delay_sec > 0;
 
-/* Returns `sec` if this node seems to have lost its network, and otherwise 0. */
-static unsigned isolation_delay(unsigned sec) {
-        const NetworkFacts facts = network_facts_gather();
-        Isolation isolation = isolation_judge(&facts);
-        char evidence[ISOLATION_TEXT_SIZE], message[2 * ISOLATION_TEXT_SIZE];
-
-        if (isolation == ISOLATION_NONE) {
-                log_debug(
-                        "Not waiting: nothing shows that this node has lost its network (links of corosync: %zu, default gateways: %zu)",
-                        facts.n_links, facts.n_gateways);
-                return 0;
-        }
-        isolation_describe(&facts, isolation, evidence);
-        (void) snprintf(message, sizeof(message),
-                "This node seems to have lost its network: %s. Waiting %u s (isolation_delay), so that a healthy node can fence first",
-                evidence, sec);
-        log_warning("%s", message);
-        /* Pacemaker logs our output only after our exit, which this node may not live to see. syslog() can block. */
-        (void) child_call(
-                &(ChildCall){ write_to_syslog, message, .deadline_usec = now_monotonic() + USEC_PER_SEC },
-                &(char){ 0 });
-        return sec;
-}
-
-/* The delay decides the winner of a fence race. */
-static void delay_request(const Transport *t, const Options *o) {
-        uint64_t began = now_monotonic();
-        unsigned sec = action_changes_power(o->action) ? o->delay_sec : 0;
-
-        /* The two delays add up, so that the first still decides between two isolated nodes. */
-        if (action_kills(o->action) && t->works_without_network && o->isolation_delay_sec > 0)
-                sec += isolation_delay(o->isolation_delay_sec);
-        sleep_usec(usec_until(began + sec * USEC_PER_SEC));
+        if (minds_network && action_kills(o->action))
+                race_wait(t, spec);
+        if (minds_network && o->action == ACTION_MONITOR)
+                race_warn();
+        if (action_changes_power(o->action))
+                sleep_usec(o->delay_sec * USEC_PER_SEC);
 }
 
 static int run_request(Options *o) {
@@ -187,14 +158,12 @@ static int run_request(Options *o) {
         t = transport_choose(o);
         if (t->key != KEY_UNUSED && (options_check(o) > 0 || key_file_load(o, &key) < 0))
                 return EXIT_FAILURE;
+        spec = (RequestSpec){ .options = o, .key = key, .action = o->action, .deadline = deadline };
         delay_began = now_monotonic();
-        delay_request(t, o);
+        delay_request(t, &spec);
+        spec.deadline += now_monotonic() - delay_began;
         log_debug("Sending request over %s: %s %s, timeout %u s", t->name, action_to_string(o->action),
                 o->target ? o->target : "", o->timeout_sec);
-        spec = (RequestSpec){ .options = o,
-                .key = key,
-                .action = o->action,
-                .deadline = deadline + now_monotonic() - delay_began };
         request_with_retry(t, &spec, &parser);
         int status = print_result(o, &parser);
         bool host_refused =

@@ -38,19 +38,22 @@ static bool read_address(RtnetlinkBytes attributes, uint16_t type, int family, A
 
 /* --- the default routes --- */
 
-/* One that has no room might answer, so the last becomes unknown. */
-static void add_gateway(NetworkFacts *f, int family, unsigned interface, RtnetlinkBytes attributes) {
-        Gateway gateway = { .interface = interface };
+/* Leaves out the routes that show nothing: one through this node's own address, and one that has neither a gateway nor a carrier. */
+static void add_gateway(
+        NetworkFacts *f, int family, unsigned interface, unsigned flags, RtnetlinkBytes attributes) {
+        Gateway gateway = { .interface = interface,
+                .fault = flags & RTNH_F_LINKDOWN ? GATEWAY_SILENT : GATEWAY_NO_FAULT };
         Address *a = &gateway.address;
+        bool has_address = read_address(attributes, RTA_GATEWAY, family, a);
 
-        if (f->n_gateways == GATEWAYS_MAX) {
-                f->gateways[GATEWAYS_MAX - 1] = (Gateway){};
-                return;
-        }
-        if (read_address(attributes, RTA_GATEWAY, family, a) && family == AF_INET6 &&
-                IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr))
+        if (has_address && family == AF_INET6 && IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr))
                 a->ipv6.sin6_scope_id = interface;
-        f->gateways[f->n_gateways++] = gateway;
+        if (has_address ? address_find_route(a, &(Route){}) == -ELOOP : gateway.fault == GATEWAY_SILENT)
+                return;
+        if (f->n_gateways == GATEWAYS_MAX)
+                f->gateways[GATEWAYS_MAX - 1] = (Gateway){}; /* the one that has no room might answer */
+        else
+                f->gateways[f->n_gateways++] = gateway;
 }
 
 static void add_next_hops(NetworkFacts *f, int family, RtnetlinkBytes hops) {
@@ -60,7 +63,7 @@ static void add_next_hops(NetworkFacts *f, int family, RtnetlinkBytes hops) {
                 memcpy(&hop, hops.first + at, sizeof(hop));
                 if (hop.rtnh_len < sizeof(hop) || hop.rtnh_len > hops.size - at)
                         return;
-                add_gateway(f, family, (unsigned) hop.rtnh_ifindex,
+                add_gateway(f, family, (unsigned) hop.rtnh_ifindex, hop.rtnh_flags,
                         (RtnetlinkBytes){ hops.first + at + sizeof(hop), hop.rtnh_len - sizeof(hop) });
         }
 }
@@ -79,7 +82,7 @@ static void visit_route(const void *fixed, RtnetlinkBytes attributes, void *user
         if (hops.first)
                 add_next_hops(userdata, route->rtm_family, hops);
         else
-                add_gateway(userdata, route->rtm_family, interface, attributes);
+                add_gateway(userdata, route->rtm_family, interface, route->rtm_flags, attributes);
 }
 
 /* --- the gateways' answers --- */
@@ -116,8 +119,7 @@ static bool find_source(const Gateway *gateway, const struct ifaddrs *all, Route
 /* Only ARP and neighbor discovery count, since a healthy gateway may ignore a ping. A gateway is a neighbor on the interface of its
  * default route. The kernel's route to it may be another, as with "onlink", policy routing, or two cards in one subnet. */
 static bool find_route_to_neighbor(const Gateway *gateway, const struct ifaddrs *all, Route *ret) {
-        if (gateway->address.any.sa_family == AF_UNSPEC ||
-                address_find_route(&gateway->address, ret) == -ELOOP)
+        if (gateway->address.any.sa_family == AF_UNSPEC)
                 return false;
         *ret = (Route){ .index = gateway->interface, .is_neighbor = true };
         for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
@@ -148,7 +150,8 @@ static void visit_neighbor(const void *fixed, RtnetlinkBytes attributes, void *u
                 !read_address(attributes, NDA_DST, neighbor->ndm_family, &a))
                 return;
         for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++)
-                if (gateway->interface == (unsigned) neighbor->ndm_ifindex &&
+                if (gateway->fault != GATEWAY_SILENT &&
+                        gateway->interface == (unsigned) neighbor->ndm_ifindex &&
                         address_equal(&gateway->address, &a))
                         search->found = true;
 }
@@ -188,7 +191,8 @@ static bool receives_answer(const NetworkFacts *f, const Route *routes, const Ec
         for (EchoKind kind = 0; kind < _ECHO_MAX; kind++)
                 for (unsigned n = 0; n < PACKETS_MAX && (r = echo_receive(sockets, kind, &echo)) >= 0; n++)
                         for (size_t i = 0; r > 0 && i < f->n_gateways; i++)
-                                if (proves_gateway(sockets, &echo, &f->gateways[i], routes[i]))
+                                if (routes[i].is_neighbor &&
+                                        proves_gateway(sockets, &echo, &f->gateways[i], routes[i]))
                                         return true;
         return false;
 }
@@ -211,17 +215,19 @@ static bool awaits_answer(
  * capabilities of the process, and leaves sockets open. */
 static bool are_gateways_silent(const NetworkFacts *f, const struct ifaddrs *interfaces) {
         uint64_t end_usec = now_monotonic() + SILENCE_USEC;
-        Route routes[GATEWAYS_MAX];
+        Route routes[GATEWAYS_MAX] = {};
         EchoSockets sockets;
 
         for (size_t i = 0; i < f->n_gateways; i++)
-                if (!find_route_to_neighbor(&f->gateways[i], interfaces, &routes[i]))
+                if (f->gateways[i].fault != GATEWAY_SILENT &&
+                        !find_route_to_neighbor(&f->gateways[i], interfaces, &routes[i]))
                         return false;
         if (!must_gateways_answer(f) || echo_open(&sockets) < 0)
                 return false;
         do {
                 for (size_t i = 0; i < f->n_gateways; i++)
-                        if (echo_send(&sockets, &f->gateways[i].address, &routes[i]) < 0)
+                        if (routes[i].is_neighbor &&
+                                echo_send(&sockets, &f->gateways[i].address, &routes[i]) < 0)
                                 return false;
                 if (awaits_answer(f, routes, &sockets, now_monotonic() + RESEND_USEC))
                         return false;
@@ -232,7 +238,7 @@ static bool are_gateways_silent(const NetworkFacts *f, const struct ifaddrs *int
 /* --- this node's firewall --- */
 
 /* netfilter fails the call for a packet that it drops. The datagram is empty, and corosync ignores it. Like corosync's, it has the same
- * port at both ends, since a rule may name either. That port is taken, so the socket is raw. from: AF_UNSPEC lets the kernel choose. */
+ * port at both ends, since a rule may name either. That port is taken, so the socket is raw. from: may be another machine's; AF_UNSPEC lets the kernel choose. */
 static bool firewall_refuses(Address from, Address to) {
         _cleanup_close_ int fd =
                 socket(to.any.sa_family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
@@ -243,10 +249,29 @@ static bool firewall_refuses(Address from, Address to) {
         if (fd < 0 || (to.any.sa_family == AF_INET6 && setsockopt(fd, SOL_IPV6, IPV6_CHECKSUM, &checksum_at,
                                                                sizeof(checksum_at)) < 0))
                 return false;
+        (void) setsockopt(fd, to.any.sa_family == AF_INET ? SOL_IP : SOL_IPV6,
+                to.any.sa_family == AF_INET ? IP_TRANSPARENT : IPV6_TRANSPARENT, &(int){ 1 }, sizeof(int));
         if (from.any.sa_family != AF_UNSPEC && bind(fd, &from.any, sizeof(from)) < 0)
                 return false;
         address_set_port(&to, 0);
         return sendto(fd, &header, sizeof(header), 0, &to.any, sizeof(to)) < 0 && errno == EPERM;
+}
+
+/* A hardened firewall refuses new connections, but lets the node answer its clients. So the node sends itself a datagram in the gateway's
+ * name, to which the next one is a reply for the connection tracking. */
+static bool firewall_refuses_reply(Address gateway) {
+        _cleanup_close_ int fd = socket(gateway.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        Address own;
+
+        address_set_port(&gateway, DISCARD_PORT);
+        if (fd < 0 || !firewall_refuses((Address){}, gateway))
+                return false;
+        if (connect(fd, &gateway.any, sizeof(gateway)) < 0 ||
+                getsockname(fd, &own.any, &(socklen_t){ sizeof(own) }) < 0)
+                return false;
+        address_set_port(&own, DISCARD_PORT);
+        (void) firewall_refuses(gateway, own);
+        return firewall_refuses(own, gateway);
 }
 
 static bool are_peers_blocked(const ClusterLink *link) {
@@ -263,10 +288,8 @@ static void try_firewall(NetworkFacts *f) {
         bool blocks_any = false;
 
         for (Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++) {
-                Address discard = gateway->address;
-
-                address_set_port(&discard, DISCARD_PORT);
-                if (discard.any.sa_family == AF_UNSPEC || !firewall_refuses((Address){}, discard))
+                if (gateway->address.any.sa_family == AF_UNSPEC || gateway->fault == GATEWAY_SILENT ||
+                        !firewall_refuses_reply(gateway->address))
                         continue;
                 gateway->fault = GATEWAY_BLOCKED;
                 blocks_any = true;

@@ -234,8 +234,8 @@ const OptionRow option_rows[OPTIONS_MAX] = {
         { 'w', "delay", .argument = "<delay>", NUMBER(delay_sec, "delay", 0, 86400), .fallback = "0",
                 .text = "Fencing delay (in seconds; default=0)" },
         { 'W', "isolation_delay", .argument = "<delay>",
-                NUMBER(isolation_delay_sec, "isolation delay", 0, 86400), .fallback = "25",
-                .text = "Further delay if this node has lost its network, so that the other one survives (in seconds; default=25)" },
+                NUMBER(isolation_delay_sec, "isolation delay", 0, 86400),
+                .text = "Further delay if this node has lost its network, so that the other one survives (in seconds; default: longer than the cluster's delays)" },
         { 'O', "start_if_off", .type = "boolean", .parse = parse_flag,
                 .offset = offsetof(Options, start_if_off),
                 .text = "After a successful reboot, start a domain that is still off" },
@@ -484,7 +484,10 @@ unsigned options_parse_input(Options *o, char *text) {
 /* --- the command line --- */
 
 void options_init(Options *o, const Program *program) {
-        *o = (Options){ .program = program, .family = AF_UNSPEC, .multicast = program->multicast };
+        *o = (Options){ .program = program,
+                .family = AF_UNSPEC,
+                .multicast = program->multicast,
+                .isolation_delay_sec = ISOLATION_DELAY_AUTO };
         for (const OptionRow *row = option_rows; row < option_rows + OPTIONS_MAX; row++)
                 if (row->fallback)
                         (void) row->parse(row, row->fallback, o);

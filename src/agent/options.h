@@ -6,6 +6,7 @@
 #include "protocol/action.h"
 #include "protocol/wire.h"
 
+#include <limits.h>
 #include <stdio.h>
 
 typedef enum AgentTask {
@@ -20,6 +21,8 @@ typedef struct Program {
         char hidden; /* the letter of an option that works, but is not shown */
         bool multicast;
 } Program;
+
+#define ISOLATION_DELAY_AUTO UINT_MAX
 
 /* Strings point into argv or into the text given to options_parse_input(), or are static. */
 typedef struct Options {

@@ -18,6 +18,7 @@ agent_tests = {
         'cancel-on-exit': [agent_dep],
         'options': [agent_dep],
         'program': [agent_host_dep],
+        'race': [agent_dep],
         'serial-device': [agent_host_dep],
         'serial-settings': [agent_dep],
         'serial-reader': [agent_dep, vectors_dep],

@@ -62,6 +62,7 @@ Test(isolation, an_isolated_node_waits_and_says_why) {
                 { "c.", "ss", "the default gateway 192.0.2.1 does not answer" },
                 { "b", "b", "its firewall refuses to send to the other nodes and to the default gateway" },
                 { "b", "b6", "its firewall refuses to send to the other nodes and to the default gateway" },
+                { "b", "bs", "its firewall refuses to send to the other nodes and to the default gateway" },
                 { "cb", "b", "its firewall refuses to send to the other nodes and to the default gateway" },
         };
 

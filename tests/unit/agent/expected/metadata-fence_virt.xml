@@ -87,8 +87,8 @@ NOTE: reboot-action does not power on nodes that are powered off.</longdesc>
 	</parameter>
 	<parameter name="isolation_delay" unique="0" required="0">
 		<getopt mixed="-W" />
-		<content type="string" default="25" />
-		<shortdesc lang="en">Further delay if this node has lost its network, so that the other one survives (in seconds; default=25)</shortdesc>
+		<content type="string" />
+		<shortdesc lang="en">Further delay if this node has lost its network, so that the other one survives (in seconds; default: longer than the cluster's delays)</shortdesc>
 	</parameter>
 	<parameter name="start_if_off" unique="0" required="0">
 		<getopt mixed="-O" />
