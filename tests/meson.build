@@ -40,6 +40,7 @@ if criterion.found()
         endif
         if want_agent
                 subdir('unit/agent')
+                subdir('race-simulator')
         endif
 endif
 subdir('bench')

@@ -52,7 +52,7 @@ build_gcc() {
 
 # Without the unit tests, which take most of the time.
 build_programs() {
-        targets='(src|man|tests/bench|tests/simulator|tests/start-simulator|tests/worker-simulator)/.*' build_gcc
+        targets='(src|man|tests/bench|tests/(race-|start-|worker-|)simulator)/.*' build_gcc
 }
 
 build_sanitize() {

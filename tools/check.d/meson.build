@@ -26,7 +26,7 @@ stages = {
         'smoke': {'groups': 'unit lab guest corosync bmc', 'needs': ['programs']},
         'analyzer': {'groups': 'unit clang lint', 'program': true},
         'tools': {'groups': 'unit history clang lint lab guest package'},
-        'mutants': {'groups': 'unit history', 'scripts': ['simulator/run', 'worker-simulator/run', 'start-simulator/run']},
+        'mutants': {'groups': 'unit history', 'scripts': ['simulator/run', 'worker-simulator/run', 'start-simulator/run', 'race-simulator/run']},
         'model': {'groups': 'model'},
         'fuzz': {'groups': 'clang', 'program': true},
         'options': {'groups': 'unit lab'},
