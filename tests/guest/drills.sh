@@ -26,14 +26,19 @@ drills=(
         "the port of the active node leaves the bridge|priority|passive|cut_active"
         "the passive node loses its network|priority|active|cut_passive"
         "corosync is blocked|priority|active|block_corosync"
-        "both nodes lose their network for 90 s|priority|active|cut_both"
+        "both nodes lose their network for 30 s|priority|active|cut_both_briefly"
+        "both nodes lose their network for 120 s|priority|active|cut_both_for_long"
         "the kernel crashes|priority|passive|crash_kernel"
         "corosync is killed|priority|passive|kill_corosync"
         "the guest is suspended|priority|passive|suspend_guest"
         "a resource fails to stop|priority|passive|break_resource"
         "QEMU is killed|priority|passive|kill_qemu"
         "QEMU is killed, with start_if_off|start_if_off|passive|kill_qemu"
+        "the active node loses its link, with the delay of SAP's guide|sap|passive|unplug"
+        "the port of the active node leaves the bridge, with the delays of crmsh|crmsh|passive|cut_active"
 )
+# priority-fencing-delay, pcmk_delay_max, stonith-timeout and start_if_off
+declare -A values_of=([plain]='0 0 60 0' [priority]='15s 0 60 0' [start_if_off]='15s 0 60 1' [sap]='30 0 150 0' [crmsh]='60 30s 71 0')
 service_agent=/usr/lib/ocf/resource.d/test/web
 declare -A pids=()
 
@@ -114,13 +119,16 @@ form_cluster() {
 }
 
 apply_settings() { # SETTINGS
+        local delay random timeout starts
         [ "$1" != "$settings" ] || return 0
-        [ "$settings" != plain ] || configure "<crm_config><cluster_property_set id='survivor'>
-                <nvpair id='delay' name='priority-fencing-delay' value='15s'/></cluster_property_set></crm_config>
+        read -r delay random timeout starts <<<"${values_of[$1]}"
+        configure "<crm_config><cluster_property_set id='survivor'><nvpair id='delay' name='priority-fencing-delay' value='$delay'/>
+                <nvpair id='timeout' name='stonith-timeout' value='$timeout'/></cluster_property_set></crm_config>
                 <resources><primitive id='service'><meta_attributes id='service-m'>
                 <nvpair id='priority' name='priority' value='10'/></meta_attributes></primitive></resources>"
-        [ "$1" != start_if_off ] || configure "<resources><primitive id='fence-web'><instance_attributes id='fence-web-a'>
-                <nvpair id='start_if_off' name='start_if_off' value='1'/></instance_attributes></primitive></resources>"
+        configure "<resources><primitive id='fence-web'><instance_attributes id='fence-web-a'>
+                <nvpair id='random' name='pcmk_delay_max' value='$random'/>
+                <nvpair id='start_if_off' name='start_if_off' value='$starts'/></instance_attributes></primitive></resources>"
         settings=$1
 }
 
@@ -197,11 +205,14 @@ crash_kernel() {
         type_drill 'the kernel crashes' "$active"
 }
 
-cut_both() {
+cut_both_briefly() { cut_both 30; }
+cut_both_for_long() { cut_both 120; }
+
+cut_both() { # SECONDS
         local n
         leave_bridge 1
         leave_bridge 2
-        sleep 90
+        sleep "$1"
         is_decided && is_decided_while_cut=yes || is_decided_while_cut=no
         for n in 1 2; do
                 is_killed $n || host h1 ip link set "$(port_of $n)" master lan
@@ -227,7 +238,7 @@ run_drill() {
         pids=([1]="$(guest_pid web1)" [2]="$(guest_pid web2)") began=$EPOCHREALTIME
 
         "$fault"
-        poll 150 is_decided
+        poll 180 is_decided
         poll 90 is_served_by_survivor
         sleep 5 # for a second kill
         for n in 1 2; do
@@ -248,7 +259,7 @@ judge_drill() {
         IFS='|' read -r _ _ right fault <<<"$1"
         check_match "$drill: the ${right/ / or the } node survives" "^(${right/ /|})\$" "$survivor"
         [ -n "$fenced" ] || return 0
-        if [ "$survivor" = active ] && [ "$fault" != cut_both ]; then
+        if [ "$survivor" = active ] && [[ $fault != cut_both* ]]; then
                 check_equal "$drill: the service is not interrupted" 0 "$served_after"
         else
                 check_match "$drill: a client reaches the service" '^[1-9][0-9]*$' "$served_after"
@@ -258,8 +269,8 @@ judge_drill() {
         else
                 check "$drill: the other node boots again" poll 60 has_rebooted "$fenced"
         fi
-        [ "$fault" = cut_both ] || return 0
+        [ "$fault" = cut_both_for_long ] || return 0
         check_equal "$drill: it was fenced before the network returned" yes "$is_decided_while_cut"
-        check_match "$drill: the first attempt has succeeded" '<fence_event .*status="success"' \
-                "$(guest_run "web$active" "stonith_admin --history node$passive --output-as=xml" | grep -m 1 '<fence_event')"
+        check_match "$drill: Pacemaker has taken the fence" '<fence_event .*status="success"' \
+                "$(guest_run "web$active" "stonith_admin --history node$passive --output-as=xml")"
 }

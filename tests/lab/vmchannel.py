@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A fake host at the VM channel address. With "lies", null fails, every off succeeds and every status is "off", without any action. With
-"works", off never completes, so the next request shows whether the guest cancelled it.
+"""A fake host at the VM channel address. With "lies", null fails, every off succeeds and every status is "off", without any action. "runs"
+differs in that every status is "on". With "works", off never completes, so the next request shows whether the guest cancelled it.
 
-    vmchannel.py LOG lies|works     LOG gets a line for each request: the action and its target"""
+    vmchannel.py LOG lies|runs|works     LOG gets a line for each request: the action and its target"""
 
 import socket
 import sys
@@ -16,7 +16,7 @@ REPLIES = {'null': 1, 'status': 2}
 ACTS = ('off', 'reboot', 'on')
 
 
-def serve(peer, log, lies):
+def serve(peer, log, mode):
     data = b''
     while part := peer.recv(SIZE - len(data)):
         data += part
@@ -26,8 +26,8 @@ def serve(peer, log, lies):
         action, target = ACTIONS[data[4]], data[6:70].rstrip(b'\0').decode()
         print(action, target, file=log, flush=True)
         data = b''
-        if lies or action not in ACTS:
-            peer.sendall(MAGIC + bytes([REPLIES.get(action, 0)]))
+        if mode != 'works' or action not in ACTS:
+            peer.sendall(MAGIC + bytes([0 if (mode, action) == ('runs', 'status') else REPLIES.get(action, 0)]))
 
 
 def main():
@@ -35,7 +35,7 @@ def main():
         while True:
             peer, _ = listener.accept()
             print('connection', file=log, flush=True)
-            threading.Thread(target=serve, args=(peer, log, sys.argv[2] == 'lies'), daemon=True).start()
+            threading.Thread(target=serve, args=(peer, log, sys.argv[2]), daemon=True).start()
 
 
 main()
