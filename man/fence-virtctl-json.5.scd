@@ -61,6 +61,11 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 	*agent*, *may_power_off*, *tested* (by a real power-off), *state* (_unchecked_, _working_, _failing_ or _disabled_), and
 	the *reason* for the last two.
 
+*screen*
+	What the text shows, for a program that displays it. The wording and the columns may change. Each of its *lines* has a *label*, a *text*, a
+	*command* or null, and a *kind*: _verdict_, _incident_, _needs-person_, _wait_, _blocked_ or _note_. *members* and *hosts* are the
+	tables, as rows of cells with the heading first. A table that does not apply has no rows.
+
 *groups*
 	Each has *name* (empty for _Default=allow_) and *members*.
 

@@ -109,7 +109,17 @@ _$NO\_COLOR_ is set.
 	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
 	Files on a file server are not examined for this, and networks and pools only by root.
 
-	A fence that waits follows the first line, after _Blocked:_. A column that is empty in every row is left out.
+	While a fence waits or a host is lost, the lines after the verdict say what to do: _This needs you_, with one command, or _No action
+	needed_. Each fence that waits follows, after _Blocked:_. The tables then leave out what another loss would do.
+
+	```
+	Not ready: kvm2: does not answer
+	This needs you: if you can log in to kvm2, repair the network between the hosts. If not, switch it
+	                off, by hand if this command fails. Run:
+	    fence-virtctl host kvm2 power-off
+	```
+
+	A column that is empty in every row is left out.
 
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
 	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that

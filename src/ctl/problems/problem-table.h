@@ -23,6 +23,9 @@ typedef struct ProblemType {
         const char *summary, *cause, *cure;
         const char *
                 commands; /* one on each line. Arguments are always quoted, and a line with a NULL argument is left out */
+        const char *
+                action; /* for the top of the status during an incident, if the cure is too long for two lines and a command */
+        bool ends_by_itself; /* the cure is to wait */
 } ProblemType;
 
 const ProblemType *problem_type(ProblemKey key);

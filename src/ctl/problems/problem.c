@@ -69,8 +69,12 @@ static void apply_type(Problem *p, const ProblemType *type, const char *const ar
                 free(TAKE(p->summary, expand(p, type->summary, arguments, false)));
         if (type->cause)
                 free(TAKE(p->cause, expand(p, type->cause, arguments, false)));
-        if (type->cure)
+        if (type->cure) {
                 free(TAKE(p->cure, expand(p, type->cure, arguments, false)));
+                p->ends_by_itself = type->ends_by_itself;
+        }
+        if (type->cure || type->action)
+                free(TAKE(p->action, type->action ? expand(p, type->action, arguments, false) : NULL));
 
         clear_commands(p);
         _cleanup_free_ char *lines = type->commands ? must(strdup(type->commands)) : NULL;
@@ -140,6 +144,8 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         p->cause = original->cause ? must(strdup(original->cause)) : NULL;
         p->host = original->host ? must(strdup(original->host)) : NULL;
         p->cure = original->cure ? must(strdup(original->cure)) : NULL;
+        p->action = original->action ? must(strdup(original->action)) : NULL;
+        p->ends_by_itself = original->ends_by_itself;
         for (size_t i = 0; i < original->n_commands; i++)
                 problem_command_take(p, must(strdup(original->commands[i])));
         return p;
@@ -168,6 +174,7 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
         p->severity = streq(get_string(entry, "severity"), severities[SEVERITY_WARN].name) ? SEVERITY_WARN
                                                                                            : SEVERITY_FAIL;
         p->limit = read_limit(entry);
+        p->ends_by_itself = p->kind != PROBLEM_UNKNOWN && problem_type(p->kind)->ends_by_itself;
         p->host = must(strdup(host));
         p->summary = must(strdup(get_string(entry, "summary")));
         p->cause = *cause ? must(strdup(cause)) : NULL;
@@ -260,6 +267,31 @@ static char *format_cure(const Problem *p) {
         return p->cure ? must(strdup(p->cure)) : NULL;
 }
 
+/* Cuts off the command with which a cure ends, as text_wrap() knows it. NULL if there is none. */
+static char *take_last_command(char *text) {
+        char *last = NULL;
+
+        for (char *word = text; (word = strcasestr(word, "run: ")); word++)
+                last = word + strlen("run:");
+        if (!last)
+                return NULL;
+        *last = '\0';
+        return must(strdup(last + 1));
+}
+
+char *problem_action(const Problem *p, char **ret_command) {
+        char *text = p->action ? must(strdup(p->action)) : format_cure(p), *command = NULL;
+
+        for (size_t i = 0; i < p->n_commands; i++)
+                text_append(&command, " && ", p->commands[i]);
+        if (command)
+                text_append(&text, p->cure ? ". " : " ", p->cure ? "Run:" : "run:");
+        else if (text)
+                command = take_last_command(text);
+        *ret_command = command;
+        return text ?: text_format("see fence-virtctl doctor");
+}
+
 static void print_effects(const Problem *p, const Problems *all) {
         for (size_t i = 0; all && i < all->n; i++) {
                 const Problem *effect = all->list[i];
@@ -328,6 +360,7 @@ static void problem_free(Problem *p) {
         free(p->summary);
         free(p->cause);
         free(p->cure);
+        free(p->action);
         free(p->host);
         free(p);
 }

@@ -13,6 +13,8 @@ typedef struct Problem {
         char *id; /* for output. With PROBLEM_UNKNOWN, it is that of another release */
         char *subject, *summary;
         char *cause, *cure; /* NULL if there is none */
+        char *action; /* a shorter cure, or NULL */
+        bool ends_by_itself;
         char **commands; /* shell lines that repair it when run in this order */
         size_t n_commands;
         char *host; /* the other host that has the problem, and where the cure is typed; NULL for this one */
@@ -73,6 +75,9 @@ enum { RANK_MAX = 3 };
 unsigned problem_rank(const Problem *p);
 /* The summary, with the host that has reported it unless that is NULL. The caller frees it. */
 char *problem_title(const char *summary, const char *host);
+
+/* What to do, as sentences that lead up to one command, or to NULL. The caller frees both. */
+char *problem_action(const Problem *p, char **ret_command);
 
 /* Prints nothing for a problem that follows from another. all: the list that has its effects, or NULL. */
 void problem_print(const Problem *p, const Problems *all);

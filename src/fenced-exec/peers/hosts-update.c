@@ -303,10 +303,11 @@ static void set_remedy(Peer *p, const HostState *h) {
                         word);
         else if (power_probe_was(h, PROBE_ANSWERED, now))
                 set_silence(p, "answers",
-                        "It is running, since it answers the probe. On %s, run: fence-virtctl", word);
+                        "Its kernel answers the probe. If you cannot log in there, it hangs, so switch it off. Otherwise, on %s, run: fence-virtctl",
+                        word);
         else if (power_bmc_reports_on(h, now))
                 set_silence(p, "has-power",
-                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts, and if its console does not respond, reset it, or run: fence-virtctl host %s power-off",
+                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts. If you cannot log in there, run: fence-virtctl host %s power-off",
                         word);
         else if (!h->configured)
                 set_silence(p, "unlisted",

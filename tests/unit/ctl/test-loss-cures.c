@@ -1,11 +1,26 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Follows the first cure of the status on kvm1 while a fence waits, for each state of the other hosts. tests/cluster/first-cure does the
+/* Follows the first lines of the status on kvm1 while a fence waits, for each state of the other hosts. tests/cluster/first-cure does the
  * same with real executors. */
 
 #include "facts-fixture.h"
+#include "health/rules/incident.h"
+#include "verbs/status-screen.h"
 
-typedef enum Condition { IN_SERVICE, IN_MAINTENANCE, HANGS, HAS_NO_POWER, _CONDITION_MAX } Condition;
+enum { COLUMNS = 100, LINES_MAX = 5 };
+
+/* The kernel of a frozen host still answers TCP. */
+typedef enum Condition {
+        IN_SERVICE,
+        IN_MAINTENANCE,
+        HANGS,
+        IS_FROZEN,
+        HAS_NO_POWER,
+        _CONDITION_MAX
+} Condition;
+
+/* A read-only BMC refuses the power-off. A spent one has made one in the last ten minutes. */
+typedef enum Devices { NO_DEVICES, WORKING, READ_ONLY, SPENT, _DEVICES_MAX } Devices;
 
 typedef struct Machine {
         const char *name;
@@ -16,7 +31,7 @@ typedef struct Machine {
 typedef struct World {
         Machine peers[2];
         size_t n_peers;
-        bool has_devices;
+        Devices devices;
 } World;
 
 static bool has_majority(const World *w) {
@@ -27,6 +42,12 @@ static bool holds_fence_up(const World *w, const Machine *m) {
         bool has_evidence = m->condition == IN_MAINTENANCE || m->was_read_off;
 
         return m->condition != IN_SERVICE && !m->is_confirmed && !(has_evidence && has_majority(w));
+}
+
+static bool ends_by_itself(const World *w, const Machine *m) {
+        if (w->devices == NO_DEVICES || !has_majority(w))
+                return false;
+        return m->condition == HAS_NO_POWER || (m->condition == HANGS && w->devices == WORKING);
 }
 
 static size_t count_obstacles(const World *w) {
@@ -44,16 +65,20 @@ static void describe_peer(const World *w, const Machine *m) {
                                              : is_obstacle                    ? PEER_UNRESPONSIVE
                                                                               : PEER_DOWN);
 
-        host->if_lost = w->has_devices && has_majority(w) ? IF_LOST_POWER_OFF : IF_LOST_NEEDS_PERSON;
+        host->if_lost = ends_by_itself(w, m) ? IF_LOST_POWER_OFF : IF_LOST_NEEDS_PERSON;
+        host->devices[0] =
+                (HealthDevice){ "fence_ipmilan", POWER_DEVICE_WORKING, "", .state_text = "working" };
+        host->n_devices = w->devices != NO_DEVICES;
         if (m->condition == IN_SERVICE) {
                 add_verdict(m->name, "{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{}}");
                 return;
         }
         (void) add_finding(is_obstacle ? PROBLEM_PEER_UNREACHABLE : PROBLEM_PEER_DOWN, m->name, "", "");
         if (is_obstacle)
-                host->silence = m->condition == IN_MAINTENANCE            ? SILENCE_MAINTENANCE
-                                : m->condition == HANGS && w->has_devices ? SILENCE_HAS_POWER
-                                                                          : SILENCE_SILENT;
+                host->silence = m->condition == IN_MAINTENANCE                      ? SILENCE_MAINTENANCE
+                                : m->condition == IS_FROZEN                         ? SILENCE_ANSWERS
+                                : m->condition == HANGS && w->devices != NO_DEVICES ? SILENCE_HAS_POWER
+                                                                                    : SILENCE_SILENT;
 }
 
 static void describe(const World *w) {
@@ -68,51 +93,61 @@ static void describe(const World *w) {
                 describe_peer(w, &w->peers[i]);
 }
 
-static const Problem *first_on_screen(const Health *h) {
-        for (size_t i = 0; i < h->problems.n; i++)
-                if (h->problems.list[i]->severity == SEVERITY_FAIL && !h->problems.list[i]->root)
-                        return h->problems.list[i];
-        cr_assert_fail("a fence waits, and the status has no failure");
-        return NULL;
+static size_t count_lines(const char *label, const char *text) {
+        _cleanup_free_ char *wrapped = text_wrap(text, strlen(label), COLUMNS);
+        size_t n = 1;
+
+        for (const char *c = wrapped; (c = strchr(c, '\n')); c++)
+                n++;
+        return n;
 }
 
-static void let_time_pass(World *w) {
-        for (size_t i = 0; w->has_devices && has_majority(w) && i < w->n_peers; i++)
-                if (w->peers[i].condition == HANGS || w->peers[i].condition == HAS_NO_POWER)
-                        w->peers[i] = (Machine){ w->peers[i].name, HAS_NO_POWER, .was_read_off = true };
+static void check_first_lines(const Screen *s) {
+        const ScreenLine *action = &s->lines[1];
+
+        cr_assert(action->kind == LINE_WAIT || action->kind == LINE_NEEDS_PERSON, "%s", action->text);
+        cr_expect_leq(count_lines("", s->lines[0].text) + count_lines("No action needed; ", action->text) +
+                              !!action->command,
+                LINES_MAX, "%s", action->text);
+        cr_expect_eq(s->lines[2].kind, LINE_BLOCKED);
+        for (size_t i = 0; action->kind == LINE_WAIT && i < s->hosts.n_cells; i++)
+                cr_expect_null(strstr(s->hosts.cells[i], "needs a person"));
 }
 
 /* Does what the words say. */
-static void follow(Machine *m, const char *cure) {
-        if (m->condition == IN_MAINTENANCE && strstr(cure, "fence-virtctl maintenance --end"))
+static void follow(const World *w, Machine *m, const ScreenLine *action) {
+        bool hangs = m->condition == HANGS || m->condition == IS_FROZEN;
+
+        cr_assert(action->command, "%s", action->text);
+        if (m->condition == IN_MAINTENANCE && streq(action->command, "fence-virtctl maintenance --end"))
                 m->condition = IN_SERVICE;
-        if (m->condition == HANGS && strcasestr(cure, "if it hangs, reset it"))
-                m->condition = IN_SERVICE;
-        if (m->condition == HANGS && strcasestr(cure, "if it hangs, switch it off"))
+        if (hangs && strstr(action->text, "switch it off") &&
+                (strstr(action->text, "by hand") ||
+                        (strstr(action->command, "power-off") && w->devices != READ_ONLY)))
                 m->condition = HAS_NO_POWER;
-        if (strstr(cure, "confirm-off")) {
-                cr_assert_eq(m->condition, HAS_NO_POWER, "%s has power: %s", m->name, cure);
-                m->is_confirmed = true;
-        }
+        if (strstr(action->command, "confirm-off"))
+                cr_assert_eq(m->condition, HAS_NO_POWER, "%s has power: %s", m->name, action->text);
+        if (strstr(action->command, "confirm-off") || strstr(action->command, "power-off"))
+                m->is_confirmed = m->condition == HAS_NO_POWER;
 }
 
 /* Returns whether a person had to act. */
 static bool follow_screen(World *w) {
         describe(w);
         _cleanup_(health_clear) Health h = judge();
-        const Problem *p = first_on_screen(&h);
-        bool waits = starts_with(p->cure, "wait");
+        _cleanup_free_ MemberHistory *history = calloc(h.n_members + 1, sizeof(*history));
+        _cleanup_(screen_done) Screen s = screen_compose(&h, history);
+        Machine *m = &w->peers[!streq(incident_find(&h.problems)->subject, w->peers[0].name)];
+        bool waits = s.lines[1].kind == LINE_WAIT;
         size_t before = count_obstacles(w);
-        World idle = *w;
 
-        let_time_pass(&idle);
-        cr_assert_eq(waits, count_obstacles(&idle) < before, "waiting is right if it helps: %s", p->cure);
+        check_first_lines(&s);
+        cr_assert_eq(waits, ends_by_itself(w, m), "waiting is right if it helps: %s", s.lines[1].text);
         if (waits)
-                *w = idle;
-        for (size_t i = 0; !waits && i < w->n_peers; i++)
-                if (streq(w->peers[i].name, p->subject))
-                        follow(&w->peers[i], p->cure);
-        cr_assert_lt(count_obstacles(w), before, "this does not help: %s: %s", p->summary, p->cure);
+                *m = (Machine){ m->name, HAS_NO_POWER, .was_read_off = true };
+        else
+                follow(w, m, &s.lines[1]);
+        cr_assert_lt(count_obstacles(w), before, "this does not help: %s: %s", h.summary, s.lines[1].text);
         return !waits;
 }
 
@@ -129,22 +164,22 @@ static void resolve(World w) {
 
 Test(loss_cures, the_first_cure_always_helps_on_two_hosts) {
         for (Condition kvm2 = 0; kvm2 < _CONDITION_MAX; kvm2++)
-                for (int has_devices = 0; has_devices <= 1; has_devices++)
-                        resolve((World){ { { "kvm2", kvm2 } }, 1, has_devices });
+                for (Devices devices = 0; devices < _DEVICES_MAX; devices++)
+                        resolve((World){ { { "kvm2", kvm2 } }, 1, devices });
 }
 
 Test(loss_cures, the_first_cure_always_helps_on_three_hosts) {
         for (Condition kvm2 = 0; kvm2 < _CONDITION_MAX; kvm2++)
                 for (Condition kvm3 = 0; kvm3 < _CONDITION_MAX; kvm3++)
-                        for (int has_devices = 0; has_devices <= 1; has_devices++)
-                                resolve((World){ { { "kvm2", kvm2 }, { "kvm3", kvm3 } }, 2, has_devices });
+                        for (Devices devices = 0; devices < _DEVICES_MAX; devices++)
+                                resolve((World){ { { "kvm2", kvm2 }, { "kvm3", kvm3 } }, 2, devices });
 }
 
 Test(loss_cures, a_lost_host_keeps_its_own_cure_beside_maintenance) {
-        describe(&(World){ { { "kvm2", HAS_NO_POWER }, { "kvm3", IN_MAINTENANCE } }, 2, true });
+        describe(&(World){ { { "kvm2", HAS_NO_POWER }, { "kvm3", IN_MAINTENANCE } }, 2, WORKING });
         _cleanup_(health_clear) Health h = judge();
 
-        cr_expect_eq(first_on_screen(&h)->key, PROBLEM_PEER_UNREACHABLE_MAINTENANCE);
+        cr_expect_eq(incident_find(&h.problems)->key, PROBLEM_PEER_UNREACHABLE_MAINTENANCE);
         cr_expect_eq(problems_count_roots(&h.problems, SEVERITY_FAIL), 2);
         fixture_tear_down();
 }
@@ -154,7 +189,7 @@ Test(loss_cures, no_host_is_blamed_before_corosync_has_noticed_the_loss) {
         fixture.hosts[1].silence = fixture.hosts[2].silence = SILENCE_CONNECTED;
         _cleanup_(health_clear) Health h = judge();
 
-        cr_expect(starts_with(first_on_screen(&h)->cure, "wait"));
+        cr_expect(starts_with(incident_find(&h.problems)->cure, "wait"));
         cr_expect_null(problems_find(&h.problems, PROBLEM_HOST_ISOLATED, NULL));
         fixture_tear_down();
 }
@@ -165,6 +200,6 @@ Test(loss_cures, a_lost_host_that_runs_comes_before_one_in_maintenance) {
         f->cluster.n_lost = 1;
         _cleanup_(health_clear) Health h = judge();
 
-        cr_expect_eq(first_on_screen(&h)->key, PROBLEM_PEER_UNREACHABLE_RUNNING);
+        cr_expect_eq(incident_find(&h.problems)->key, PROBLEM_PEER_UNREACHABLE_RUNNING);
         fixture_tear_down();
 }

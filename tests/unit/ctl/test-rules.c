@@ -379,11 +379,12 @@ FINDS(pacemaker_fences_a_lost_peer, PROBLEM_PEER_UNREACHABLE_PACEMAKER, FAILS, "
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_PACEMAKER)
 FINDS(a_lost_peer_is_being_powered_off, PROBLEM_PEER_UNREACHABLE_SWITCHING, FAILS, "wait: kvm1 is powering kvm2 off",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->switching = "off")
-FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "reset it",
+FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "it hangs, so switch it off",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_POWER_OFF;
         kvm2->switching = "off"; kvm2->switch_error = "refused")
-FINDS(a_hung_peer_with_a_bmc_can_be_powered_off, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "run: fence-virtctl host kvm2 power-off",
-        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_READ_POWER)
+FINDS(a_hung_peer_with_a_bmc_can_be_powered_off, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "fence-virtctl host kvm2 power-off",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_READ_POWER;
+        kvm2->devices[0] = (HealthDevice){ "fence_ipmilan", POWER_DEVICE_WORKING, "" }; kvm2->n_devices = 1)
 FINDS(a_hung_peer_with_an_outlet_can_be_powered_off, PROBLEM_PEER_UNREACHABLE_SILENT, FAILS, "fence-virtctl host kvm2 power-off",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_READ_POWER;
         kvm2->devices[0] = (HealthDevice){ "fence_netio", POWER_DEVICE_WORKING, "" }; kvm2->n_devices = 1)
@@ -472,7 +473,7 @@ FINDS(a_socket_listens, PROBLEM_SOCKET, PASSES, "over serial", ask_doctor())
 FINDS(the_channels_are_connected, PROBLEM_CHANNELS, PASSES, "2 members have", ask_doctor())
 FINDS(the_peers_answer, PROBLEM_PEERS, PASSES, "all 2 hosts", ask_doctor(); connect_peer(BACKEND_CLUSTER, PEER_UP))
 FINDS(a_device_works, PROBLEM_POWER_DEVICE, PASSES, "fence_x of kvm2", ask_doctor(); add_device(POWER_DEVICE_WORKING))
-FINDS(a_loss_is_resolved, PROBLEM_HOST_LOSS, PASSES, "a hang needs a person", ask_doctor(); add_device(POWER_DEVICE_WORKING))
+FINDS(a_loss_is_resolved, PROBLEM_HOST_LOSS, PASSES, "powered off automatically", ask_doctor(); add_device(POWER_DEVICE_WORKING); fixture.hosts[1].if_lost = IF_LOST_POWER_OFF)
 FINDS(a_group_can_be_fenced, PROBLEM_FENCEABLE_GROUP, PASSES, "(2)", ask_doctor())
 FINDS(a_group_was_proven, PROBLEM_PROVEN, PASSES, "3 min ago", read_journal()[1].proven_usec = NOW - 180 * USEC_PER_SEC)
 

@@ -120,7 +120,7 @@ static char *count_guests(const Health *h) {
         _cleanup_free_ char *count = text_format(
                 "Ready: %zu of %zu %s can be fenced", n_fenceable, n_here, n_here == 1 ? "guest" : "guests");
         if (n_elsewhere > 0)
-                return text_format("%s here; %zu more %s left to other hosts", count, n_elsewhere,
+                return text_format("%s here; %zu more %s not defined on this host", count, n_elsewhere,
                         n_elsewhere == 1 ? "is" : "are");
         if (n_hosts > 1)
                 return text_format("%s on %zu hosts", count, n_hosts);

@@ -64,6 +64,8 @@ bool lost_peers_include_running_one(const HostFacts *f) {
 static ProblemKey key_for_outlook(const HealthHost *host) {
         if (host->silence == SILENCE_CONNECTED)
                 return PROBLEM_PEER_UNREACHABLE_CONNECTED;
+        if (host->silence == SILENCE_ANSWERS)
+                return PROBLEM_PEER_UNREACHABLE_RUNNING;
         if (host->silence != SILENCE_SILENT && host->silence != SILENCE_HAS_POWER)
                 return PROBLEM_UNKNOWN;
         if (host->if_lost == IF_LOST_PACEMAKER)
@@ -76,27 +78,48 @@ static ProblemKey key_for_outlook(const HealthHost *host) {
                                                   : PROBLEM_PEER_UNREACHABLE_SILENT;
 }
 
-/* Follows "switch it off". An outlet says nothing about a hang, but can end it. */
-static char *describe_power_off(const HealthHost *host) {
-        _cleanup_free_ char *word = shell_quote(host->name);
-
-        for (size_t i = 0; i < host->n_devices; i++)
+/* An outlet says nothing about a hang, but can end it. */
+static bool can_switch_off(const HealthHost *host) {
+        for (size_t i = 0; host && i < host->n_devices; i++)
                 if (host->devices[i].state != POWER_DEVICE_FAILING &&
                         host->devices[i].state != POWER_DEVICE_DISABLED)
-                        return text_format(
-                                " with \"fence-virtctl host %s power-off\", which needs no confirmation if it succeeds",
-                                word);
-        return must(strdup(""));
+                        return true;
+        return false;
+}
+
+/* Without corosync's membership, power-off takes an answer to the probe for a sign of service. */
+static const char *options_of_power_off(const HostFacts *f, const HealthHost *host) {
+        return f->executor.backend == BACKEND_AMQP && host && host->silence == SILENCE_ANSWERS ? " --force"
+                                                                                               : "";
+}
+
+/* What to do on a host that does not hang after all. NULL if it certainly does not, or no person is needed. */
+static const char *find_check(ProblemKey key) {
+        switch (key) {
+        case PROBLEM_PEER_UNREACHABLE_HAS_POWER:
+        case PROBLEM_PEER_UNREACHABLE_STAYS_ON:
+        case PROBLEM_PEER_UNREACHABLE_SILENT:
+        case PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE:
+                return "repair the network between the hosts";
+        case PROBLEM_PEER_UNREACHABLE_RUNNING:
+        case PROBLEM_PEER_UNREACHABLE_NO_COROSYNC:
+                return "see what fence-virtctl says there";
+        default:
+                return NULL;
+        }
 }
 
 void lost_peer_explain(const HostFacts *f, Problem *p) {
         const HealthHost *host = executor_find_peer(&f->executor, p->subject);
+        _cleanup_free_ char *word = shell_quote(p->subject),
+                            *how = can_switch_off(host)
+                                           ? text_format(" with \"fence-virtctl host %s power-off%s\"", word,
+                                                     options_of_power_off(f, host))
+                                           : NULL;
 
-        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN) {
-                _cleanup_free_ char *how = describe_power_off(host);
-
-                problem_amend(p, key_for_outlook(host), "host", f->executor.host, "how", how);
-        }
+        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN)
+                problem_amend(p, key_for_outlook(host), "host", f->executor.host, "how", how, "evidence",
+                        "it answers the probe");
         if (host && host->if_lost == IF_LOST_NEEDS_PERSON && *host->why) {
                 if (p->key == PROBLEM_PEER_UNREACHABLE_SILENT)
                         problem_amend(p, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, "reason", host->why);
@@ -109,6 +132,11 @@ void lost_peer_explain(const HostFacts *f, Problem *p) {
 
                 if (streq(peer->name, p->subject) && key != PROBLEM_UNKNOWN)
                         problem_amend(p, key, "port", DECIMAL(f->cluster.port), "host", f->executor.host,
-                                "evidence", peer->evidence);
+                                "evidence", peer->evidence, "how", how);
         }
+        if (find_check(p->key) && how)
+                problem_amend(p, PROBLEM_ANY_HANG_DEVICE, "check", find_check(p->key), "force",
+                        options_of_power_off(f, host));
+        else if (find_check(p->key))
+                problem_amend(p, PROBLEM_ANY_HANG_BY_HAND, "check", find_check(p->key));
 }

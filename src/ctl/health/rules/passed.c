@@ -11,7 +11,7 @@ static void add_host(const HealthHost *host, Problems *out) {
         for (size_t i = 0; i < host->n_devices; i++)
                 if (host->devices[i].state == POWER_DEVICE_WORKING)
                         problem_add(out, PROBLEM_POWER_DEVICE, host->name, "agent", host->devices[i].agent);
-        if (host->if_lost != IF_LOST_NEEDS_PERSON)
+        if (host->if_lost != IF_LOST_NEEDS_PERSON && host->if_lost != IF_LOST_READ_POWER)
                 problem_add(out, PROBLEM_HOST_LOSS, host->name, "outlook", outlook);
 }
 

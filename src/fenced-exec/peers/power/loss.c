@@ -7,6 +7,8 @@
 #include "peers/power/private.h"
 #include "request/dispatcher.h"
 
+#include <stdio.h>
+
 #define TICK_USEC (250 * USEC_PER_MSEC)
 /* For this long after the loss or the power-off, the devices are asked often even if nothing waits. */
 #define URGENT_USEC (120 * USEC_PER_SEC)
@@ -42,12 +44,22 @@ static const char *verdict_to_wait(PowerVerdict verdict) {
         return waits[verdict];
 }
 
-static const char *why_spent(const PeerPower *power) {
-        if (power->off_usec != 0)
-                return "it was powered off in the last ten minutes, which a boot of this host begins again";
-        if (power->struck_usec != 0)
-                return "it has powered this host off in the last ten minutes, which a boot of this host begins again";
-        return "it has not connected since it was last powered off";
+static const char *why_spent(const Peer *p) {
+        const PeerPower *power = &peer_state(p)->power;
+        uint64_t last_usec = power->off_usec > power->struck_usec ? power->off_usec : power->struck_usec,
+                 now_usec = now_boottime();
+        char end[sizeof("12:00:00")];
+
+        if (!power_is_rate_limited(peer_state(p), now_usec))
+                return "it has not connected since it was last powered off";
+        time_t end_sec =
+                (time_t) ((clock_usec(CLOCK_REALTIME) + last_usec + POWER_OFF_INTERVAL_USEC - now_usec) /
+                          USEC_PER_SEC);
+        (void) strftime(end, sizeof(end), "%T", localtime_r(&end_sec, &(struct tm){}));
+        (void) snprintf(p->control->spent_reason, sizeof(p->control->spent_reason),
+                "%s recently, and ten minutes must pass between two power-offs, until %s",
+                last_usec == power->off_usec ? "it was powered off" : "it has powered this host off", end);
+        return p->control->spent_reason;
 }
 
 const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
@@ -74,7 +86,7 @@ const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
         bool has_read = first->reading.ticket.began_usec > p->control->up_usec && first->step == DEVICE_IDLE;
 
         if (verdict == POWER_SPENT)
-                return why_spent(&peer_state(p)->power);
+                return why_spent(p);
         return verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
 }
 

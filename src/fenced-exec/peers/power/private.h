@@ -61,6 +61,7 @@ struct PeerControl {
         /* loss.c */
         PowerVerdict verdict; /* the latest that has a reason, in this loss */
         char reason[POWER_MESSAGE_SIZE];
+        char spent_reason[POWER_MESSAGE_SIZE]; /* the result of peer_verdict_reason() for POWER_SPENT */
         bool was_requested; /* a fence has waited here for this loss */
         uint32_t logged_verdicts; /* 1 << PowerVerdict */
         WantedPower logged_wanted;

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/rules/incident.h"
+
+static const Problem *find_on_any_host(const Problems *all, ProblemKey kind) {
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i]->kind == kind)
+                        return all->list[i];
+        return NULL;
+}
+
+static const Problem *find_first_failure(const Problems *all) {
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i]->severity == SEVERITY_FAIL && !all->list[i]->root)
+                        return all->list[i];
+        return NULL;
+}
+
+static const Problem *find_lost_host(const Problems *all) {
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i]->kind == PROBLEM_PEER_DOWN &&
+                        all->list[i]->key != PROBLEM_PEER_DOWN_MAINTENANCE)
+                        return all->list[i];
+        return NULL;
+}
+
+const Problem *incident_find(const Problems *all) {
+        const Problem *silent = find_on_any_host(all, PROBLEM_PEER_UNREACHABLE),
+                      *waiting = find_on_any_host(all, PROBLEM_FENCE_WAITING);
+
+        if (silent)
+                return silent->root ?: silent;
+        if (waiting)
+                return waiting->root ?: find_first_failure(all) ?: waiting;
+        return find_lost_host(all);
+}
