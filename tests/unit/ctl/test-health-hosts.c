@@ -173,8 +173,7 @@ Test(health_hosts, a_disabled_device_fails_doctor_but_not_the_test_of_a_group) {
                 cr_expect(strstr(found, i ? "warn power-device-disabled kvm2;"
                                           : "fail power-device-disabled kvm2;"),
                         "%s", found);
-                cr_expect(strstr(found, "ok host-loss kvm1;ok power-device kvm3;ok host-loss kvm3;"), "%s",
-                        found);
+                cr_expect(strstr(found, "ok peers ;ok power-device kvm3;ok host-loss kvm3;"), "%s", found);
         }
         fixture_tear_down();
 }

@@ -102,16 +102,20 @@ static size_t count_lines(const char *label, const char *text) {
         return n;
 }
 
-static void check_first_lines(const Screen *s) {
-        const ScreenLine *action = &s->lines[1];
+/* Checks that it is among the first lines. */
+static const ScreenLine *find_action(const Screen *s) {
+        const ScreenLine *action = s->lines;
+        size_t n = 0;
 
+        for (; action->kind < LINE_NEEDS_PERSON; action++)
+                n += count_lines("", action->text);
         cr_assert(action->kind == LINE_WAIT || action->kind == LINE_NEEDS_PERSON, "%s", action->text);
-        cr_expect_leq(count_lines("", s->lines[0].text) + count_lines("No action needed; ", action->text) +
-                              !!action->command,
-                LINES_MAX, "%s", action->text);
-        cr_expect_eq(s->lines[2].kind, LINE_BLOCKED);
+        n += count_lines("No action needed; ", action->text) + (action->command ? 1 : 0);
+        cr_expect_leq(n, LINES_MAX, "%s", action->text);
+        cr_expect_eq(action[1].kind, LINE_BLOCKED);
         for (size_t i = 0; action->kind == LINE_WAIT && i < s->hosts.n_cells; i++)
                 cr_expect_null(strstr(s->hosts.cells[i], "needs a person"));
+        return action;
 }
 
 /* Does what the words say. */
@@ -138,16 +142,16 @@ static bool follow_screen(World *w) {
         _cleanup_free_ MemberHistory *history = calloc(h.n_members + 1, sizeof(*history));
         _cleanup_(screen_done) Screen s = screen_compose(&h, history);
         Machine *m = &w->peers[!streq(incident_find(&h.problems)->subject, w->peers[0].name)];
-        bool waits = s.lines[1].kind == LINE_WAIT;
+        const ScreenLine *action = find_action(&s);
+        bool waits = action->kind == LINE_WAIT;
         size_t before = count_obstacles(w);
 
-        check_first_lines(&s);
-        cr_assert_eq(waits, ends_by_itself(w, m), "waiting is right if it helps: %s", s.lines[1].text);
+        cr_assert_eq(waits, ends_by_itself(w, m), "waiting is right if it helps: %s", action->text);
         if (waits)
                 *m = (Machine){ m->name, HAS_NO_POWER, .was_read_off = true };
         else
-                follow(w, m, &s.lines[1]);
-        cr_assert_lt(count_obstacles(w), before, "this does not help: %s: %s", h.summary, s.lines[1].text);
+                follow(w, m, action);
+        cr_assert_lt(count_obstacles(w), before, "this does not help: %s: %s", h.summary, action->text);
         return !waits;
 }
 
