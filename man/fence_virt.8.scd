@@ -150,11 +150,12 @@ selected or detected, the agent looks at its own network. If corosync runs, it l
   the guest's own tap device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
 
 The last case is weak evidence, since the gateway itself may have failed. What the agent cannot read, as without root, is no reason to wait. It logs the
-reason for a wait to standard error and to syslog. A _monitor_ logs a warning there if it finds one of these cases, but succeeds.
+reason for a wait to standard error and to syslog. A _monitor_ logs a warning there if it finds one of these cases, but succeeds. Pacemaker monitors a device
+on one node only; to check another, run *fence_virt -o monitor* there.
 
 The agent reads the cluster's delays with *cibadmin*(8): _priority-fencing-delay_, and the longest _pcmk\_delay\_base_, _pcmk\_delay\_max_ and _delay_
 of any fence device. With weak evidence it waits 40 seconds longer than those can last together. With strong evidence it also outlasts a node
-that has weak evidence.
+that has weak evidence. The time from the split to its first attempt is added to the last column, up to two minutes.
 
 [[ *delays*
 :[ *weak evidence*
@@ -171,16 +172,19 @@ that has weak evidence.
 
 The node then asks in any case, after its own *-w*, so one node survives even if both have waited. It asks earlier in these cases:
 
-- Its network is back. A node that _priority-fencing-delay_, or else _pcmk\_delay\_base_, has held back first repeats that delay. So after an outage of both
-  nodes, the preferred one still wins.
+- Its network is back. If *crm_simulate*(8) shows that _priority-fencing-delay_ holds this node back, it first gives the other node ten seconds, and
+  also the device's delay once the two have rejoined. So after an outage of both nodes, the preferred one still wins. Without that property, a delay of the
+  device is repeated, scaled to at most ten seconds.
 - The host reports the target as off.
-- Pacemaker is about to give up. The wait ends halfway through the last attempt but one of _stonith-max-attempts_.
+- Pacemaker is about to give up. The wait ends when the last attempt of _stonith-max-attempts_ begins, or halfway through it if it is the only one.
 
-Pacemaker ends an agent at its timeout, and the next attempt continues the wait from _/run/fence\_virt.race1_. The fencing history shows the earlier attempts as
+Pacemaker ends an agent at its timeout, and the next attempt continues the wait from _/run/fence\_virt.race1_. If _/run_ is full, the
+wait counts from the split instead. The fencing history shows the earlier attempts as
 failed. With fencing levels, Pacemaker tries the next level after each of them.
 
-A timeout that is short beside the delays can still let the wrong one of two nodes with network faults survive. With 20 seconds, the attempts can run out
-before strong evidence has outlasted weak evidence. And the preferred node cannot ask if its network returns while _pcmk\_delay\_max_ delays its next attempt.
+The wrong node can still survive in two cases. The attempts may run out too early: with a timeout of 20 seconds, before strong evidence has outlasted
+weak evidence, and with only one or two attempts, even before a healthy node asks. And a node whose network returns while Pacemaker delays its next
+attempt cannot ask until that begins.
 
 The agent does not notice:
 

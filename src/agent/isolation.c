@@ -55,6 +55,17 @@ Isolation isolation_judge(const NetworkFacts *f) {
         return ISOLATION_FIREWALL;
 }
 
+/* A node loses its default route when the router's advertisement or the lease expires. */
+Isolation isolation_since(const NetworkFacts *f, Suspicion before) {
+        Isolation isolation = isolation_judge(f);
+
+        if (isolation != ISOLATION_NONE)
+                return isolation;
+        if (before == SUSPICION_STRONG && f->n_links == 0)
+                return ISOLATION_LINKS_DOWN;
+        return before == SUSPICION_WEAK && f->n_gateways == 0 ? ISOLATION_GATEWAY_SILENT : ISOLATION_NONE;
+}
+
 /* A gateway can fail by itself, or be an address of the node that was lost. If most nodes hear this one, its network works. */
 Suspicion isolation_suspicion(Isolation isolation, Partition partition) {
         if (isolation == ISOLATION_GATEWAY_SILENT)

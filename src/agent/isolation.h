@@ -52,6 +52,9 @@ typedef enum Isolation {
 
 Isolation isolation_judge(const NetworkFacts *facts);
 
+/* The same during a wait, where evidence that is merely gone is no repair. */
+Isolation isolation_since(const NetworkFacts *facts, Suspicion before);
+
 /* The partition matters only for ISOLATION_GATEWAY_SILENT. */
 Suspicion isolation_suspicion(Isolation isolation, Partition partition);
 

@@ -6,11 +6,17 @@
 
 /* For a node that is slow, or has to win an election first. */
 #define MARGIN_USEC (40 * USEC_PER_SEC)
+/* The split may also be much older than this fence. */
+#define LAG_MAX_USEC (120 * USEC_PER_SEC)
+/* For a node that has its network back at about the same time. */
+#define HEAD_START_USEC (10 * USEC_PER_SEC)
+
+static uint64_t device_delay(const RaceSettings *s) {
+        return (s->delay_max > s->delay_base ? s->delay_max : s->delay_base) * USEC_PER_SEC;
+}
 
 static uint64_t longest_delay(const RaceSettings *s) {
-        unsigned device_sec = s->delay_max > s->delay_base ? s->delay_max : s->delay_base;
-
-        return ((uint64_t) s->priority_delay + device_sec + s->agent_delay) * USEC_PER_SEC;
+        return (s->priority_delay + s->agent_delay) * USEC_PER_SEC + device_delay(s);
 }
 
 static uint64_t length_of_wait(const Race *race, Suspicion suspicion) {
@@ -20,30 +26,35 @@ static uint64_t length_of_wait(const Race *race, Suspicion suspicion) {
                 return 0;
         if (race->explicit_sec > 0)
                 return race->explicit_sec * USEC_PER_SEC;
-        /* A node with weak evidence is delayed before its wait, and again if that ends between two attempts. */
-        return suspicion == SUSPICION_WEAK ? weak_usec : 2 * weak_usec + delay_usec;
+        if (suspicion == SUSPICION_WEAK)
+                return weak_usec;
+        /* A node with weak evidence is delayed before its wait, and again if that ends between two attempts. Its earlier fencing
+         * levels are then repeated too, and their time is part of this node's lag. */
+        return 2 * weak_usec + delay_usec + min_usec(race->lag_usec, LAG_MAX_USEC);
 }
 
-/* If both nodes have lost their network, they get it back at the same moment. The one that Pacemaker has held back must again be the
- * later one, although that delay has long passed. A longer lag shows that the split is not the cause of this fence. */
-static uint64_t repeated_delay(const Race *race) {
+/* Two nodes that have both lost their network get it back together, when Pacemaker's delays have long passed. They must still ask in the
+ * order of those delays. But the other node may also have stayed cut off, and its wait goes on, so this one is short. */
+static uint64_t head_start(const Race *race) {
         const RaceSettings *s = &race->settings;
-        uint64_t fixed_usec = (s->priority_delay ?: s->delay_base) * USEC_PER_SEC;
 
-        if (fixed_usec == 0 || race->lag_usec < fixed_usec ||
-                race->lag_usec > 2 * (longest_delay(s) + MARGIN_USEC))
+        if (s->priority_delay == 0)
+                return device_delay(s) == 0
+                               ? 0
+                               : HEAD_START_USEC *
+                                         (min_usec(race->lag_usec, device_delay(s)) / USEC_PER_MSEC) /
+                                         (device_delay(s) / USEC_PER_MSEC);
+        if (!s->prefers_target)
                 return 0;
-        return race->lag_usec;
+        /* The other node has its network, but may be between two attempts. */
+        return HEAD_START_USEC + (race->partition == PARTITION_ALL ? device_delay(s) : 0);
 }
 
-/* Leaves half of an attempt for the request, and one more attempt in case that fails. */
+/* The last attempt is for the request, or half of it if it is the only one. */
 static uint64_t latest_end(const Race *race) {
-        unsigned last = race->settings.max_attempts > 1 ? race->settings.max_attempts - 1 : 1;
-
-        if (race->n_attempts < last)
+        if (race->n_attempts < race->settings.max_attempts)
                 return UINT64_MAX;
-        return race->attempt_usec +
-               (race->n_attempts == last ? race->settings.timeout * USEC_PER_SEC / 2 : 0);
+        return race->attempt_usec + (race->n_attempts == 1 ? race->settings.timeout * USEC_PER_SEC / 2 : 0);
 }
 
 Race race_begin(Membership membership, uint64_t now_usec) {
@@ -68,10 +79,11 @@ void race_note_attempt(Race *race, uint64_t now_usec) {
         race->attempt_usec = now_usec;
 }
 
-void race_note_look(Race *race, Suspicion suspicion, uint64_t now_usec) {
+void race_note_look(Race *race, Suspicion suspicion, Partition partition, uint64_t now_usec) {
         if (suspicion < race->suspicion)
                 race->improved_usec = now_usec;
         race->suspicion = suspicion;
+        race->partition = partition;
         race->looked_usec = now_usec;
 }
 
@@ -80,12 +92,23 @@ void race_note_request(Race *race, Membership membership) {
         race->has_asked = true;
 }
 
+/* Each attempt then counts from the split, and assumes that those before it have followed each other without a delay. */
+void race_note_unstored(Race *race) {
+        if (race->membership == 0)
+                race->settings.max_attempts = 1;
+        race->began_usec -= min_usec(TAKE(race->lag_usec, 0), race->began_usec);
+        uint64_t n_attempts =
+                1 + (race->attempt_usec - race->began_usec) / (race->settings.timeout * USEC_PER_SEC);
+        if (n_attempts > race->n_attempts)
+                race->n_attempts = (unsigned) n_attempts;
+}
+
 uint64_t race_end(const Race *race) {
         uint64_t end_usec = race->began_usec + length_of_wait(race, race->suspicion);
 
         assert(race->n_attempts > 0);
-        if (race->improved_usec != 0 && race->improved_usec + repeated_delay(race) > end_usec)
-                end_usec = race->improved_usec + repeated_delay(race);
+        if (race->improved_usec != 0 && race->improved_usec + head_start(race) > end_usec)
+                end_usec = race->improved_usec + head_start(race);
         end_usec = min_usec(end_usec, race->began_usec + length_of_wait(race, SUSPICION_STRONG));
         return min_usec(end_usec, latest_end(race));
 }

@@ -30,6 +30,7 @@ typedef struct RaceSettings {
         unsigned agent_delay;
         unsigned timeout; /* of one attempt */
         unsigned max_attempts;
+        bool prefers_target; /* priority_delay holds this node back */
 } RaceSettings;
 
 /* The longest delays in the vendors' guides, and Pacemaker's defaults. */
@@ -59,6 +60,7 @@ typedef struct Race {
         unsigned n_attempts;
         uint64_t attempt_usec; /* when the last began */
         Suspicion suspicion;
+        Partition partition; /* at the last look */
         uint64_t looked_usec,
                 improved_usec; /* the last look, and the last that found less than the one before */
         bool has_asked;
@@ -71,8 +73,10 @@ Race race_begin(Membership membership, uint64_t now_usec);
 bool race_continues(const Race *race, Membership membership, Partition partition, uint64_t now_usec);
 
 void race_note_attempt(Race *race, uint64_t now_usec);
-void race_note_look(Race *race, Suspicion suspicion, uint64_t now_usec);
+void race_note_look(Race *race, Suspicion suspicion, Partition partition, uint64_t now_usec);
 void race_note_request(Race *race, Membership membership);
+/* The next attempt will not know this race. */
+void race_note_unstored(Race *race);
 
 /* When to ask, unless a later look finds something else. */
 uint64_t race_end(const Race *race);

@@ -126,19 +126,38 @@ RaceSettings race_settings_parse(const char *xml) {
         return s;
 }
 
+/* The transition that Pacemaker is executing has the delay of each fence. */
+static bool is_fence_delayed(void) {
+        static const char attribute[] = "CRM_meta_priority_fencing_delay=\"";
+        _cleanup_(subprocess_done) Subprocess scheduler = { "crm_simulate",
+                (const char *const[]){
+                        "crm_simulate", "--live-check", "--quiet", "--save-graph=/dev/stdout", NULL },
+                .input = "", .deadline_usec = now_monotonic() + QUERY_USEC, .watch = -1 };
+
+        if (subprocess_run(&scheduler) != 0)
+                return false;
+        for (const char *found = scheduler.output; (found = strstr(found, attribute)); found++)
+                if (found[strlen(attribute)] != '0')
+                        return true;
+        return false;
+}
+
 static void query_cib(const void *userdata, size_t index, void *result) {
         _cleanup_(subprocess_done) Subprocess cibadmin = { "cibadmin",
                 (const char *const[]){ "cibadmin", "--query", "--xpath", XPATH, NULL }, .input = "",
                 .deadline_usec = now_monotonic() + QUERY_USEC, .watch = -1 };
+        RaceSettings *settings = result;
 
-        if (subprocess_run(&cibadmin) == 0)
-                *(RaceSettings *) result = race_settings_parse(cibadmin.output);
+        if (subprocess_run(&cibadmin) != 0)
+                return;
+        *settings = race_settings_parse(cibadmin.output);
+        settings->prefers_target = settings->priority_delay > 0 && is_fence_delayed();
 }
 
 /* In a child, so that no fault of this query can cost the fence. */
 RaceSettings race_settings_read(void) {
         const ChildCall call = { query_cib, .result_size = sizeof(RaceSettings),
-                .deadline_usec = now_monotonic() + QUERY_USEC + USEC_PER_SEC };
+                .deadline_usec = now_monotonic() + 2 * QUERY_USEC + USEC_PER_SEC };
         RaceSettings settings = {};
 
         if (child_call(&call, &settings) >= 0 && settings.are_known)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads the settings of a fence race from this node's CIB. */
+/* Reads the settings of a fence race from this node's CIB, and asks Pacemaker's scheduler whom they prefer. */
 
 #include "race-rule.h"
 
-/* Takes five seconds at most. RACE_SETTINGS_ASSUMED on any failure. */
+/* Takes nine seconds at most. RACE_SETTINGS_ASSUMED on any failure. */
 RaceSettings race_settings_read(void);
 
 /* For nvpair elements as cibadmin prints them. If several have one name, as with rules or several devices, the worst value counts. A value

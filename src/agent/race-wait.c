@@ -26,7 +26,7 @@ typedef struct Wait {
         const Transport *transport;
         const RequestSpec *fence;
         Race race;
-        char evidence[ISOLATION_TEXT_SIZE]; /* of the last look, or "" */
+        char evidence[ISOLATION_TEXT_SIZE]; /* the last that this attempt has found, or "" */
         uint64_t next_status_usec;
 } Wait;
 
@@ -53,35 +53,32 @@ static bool load_race(Wait *w, Membership membership) {
                race_continues(&w->race, membership, cluster_partition(), now_monotonic());
 }
 
-/* A wait that the next attempt cannot continue must end in this one. */
 static void store_race(Wait *w) {
         int r = write_file_atomic(
                 RACE_FILE, &(FileContents){ &w->race, .size = sizeof(w->race), .has_other_writers = true });
 
-        if (r < 0 && TAKE(w->race.settings.max_attempts, 1) > 1)
-                (void) log_warning_errno(
-                        r, "Cannot write " RACE_FILE ", so the wait ends in this attempt: %m");
+        if (r >= 0)
+                return;
+        log_full_errno(LOG_DEBUG, r, "Cannot write " RACE_FILE ", counting the wait from the split: %m");
+        race_note_unstored(&w->race);
 }
 
 /* --- the wait --- */
 
-/* A look that can read nothing changes nothing. */
 static void look(Wait *w) {
         const NetworkFacts facts = network_facts_gather();
-        Isolation isolation = isolation_judge(&facts);
-        Partition partition =
-                isolation == ISOLATION_GATEWAY_SILENT ? cluster_partition() : PARTITION_NO_MAJORITY;
-        Suspicion suspicion =
-                facts.n_links > 0 ? isolation_suspicion(isolation, partition) : w->race.suspicion;
+        Isolation seen = isolation_judge(&facts), isolation = isolation_since(&facts, w->race.suspicion);
+        bool needs_partition = isolation == ISOLATION_GATEWAY_SILENT ||
+                               (isolation == ISOLATION_NONE && w->race.settings.prefers_target);
+        Partition partition = needs_partition ? cluster_partition() : PARTITION_NO_MAJORITY;
 
-        if (suspicion == SUSPICION_NONE) {
-                w->evidence[0] = '\0';
+        race_note_look(&w->race, isolation_suspicion(isolation, partition), partition, now_monotonic());
+        if (seen != ISOLATION_NONE)
+                isolation_describe(&facts, seen, w->evidence);
+        else
                 log_debug(
                         "Nothing shows that this node has lost its network (links of corosync: %zu, default gateways: %zu)",
                         facts.n_links, facts.n_gateways);
-        } else if (isolation != ISOLATION_NONE)
-                isolation_describe(&facts, isolation, w->evidence);
-        race_note_look(&w->race, suspicion, now_monotonic());
 }
 
 /* Such a node is in no race. */
@@ -103,7 +100,7 @@ static void log_wait(const Wait *w) {
 
         if (w->race.suspicion == SUSPICION_NONE)
                 (void) snprintf(message, sizeof(message),
-                        "This node has its network again. Waiting %u s, since the cluster's delays prefer the other node",
+                        "This node has its network again. Waiting %u s, so that the cluster's delays still decide if the other node has too",
                         sec);
         else
                 (void) snprintf(message, sizeof(message),

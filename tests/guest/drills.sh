@@ -150,7 +150,7 @@ repair_cluster() {
 }
 
 drill_image() {
-        local files=("${node_files[@]}" "$scratch/web=$service_agent" /usr/sbin/crm_resource
+        local files=("${node_files[@]}" "$scratch/web=$service_agent" /usr/sbin/crm_resource /usr/sbin/crm_simulate
                 /usr/sbin/xtables-legacy-multi=/usr/sbin/iptables /usr/lib/*/xtables/libxt_standard.so +iptable_filter)
         [ "$1" = ours ] || files+=(/usr/sbin/fence_virt=/usr/sbin/fence_xvm)
         nodes_configure 10.99.0.1 10000 # the token is long, because the guests are emulated

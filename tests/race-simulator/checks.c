@@ -9,7 +9,7 @@ static const char *const descriptions[_VERDICT_MAX] = {
         [VERDICT_GAP_OUT_OF_ATTEMPTS] =
                 "a node with weak evidence loses to one with strong evidence whose attempts have run out",
         [VERDICT_GAP_BETWEEN_ATTEMPTS] =
-                "the preferred node gets its network back while Pacemaker delays its next attempt, and the other has seen no repair",
+                "the node that should win gets its network back while Pacemaker delays its next attempt",
         [VERDICT_HEALTHY_LOSES] = "a healthy node loses to one that can notice its fault",
         [VERDICT_WEAK_LOSES] = "a node with weak evidence loses to one with strong evidence",
         [VERDICT_SURVIVOR_CHANGED] = "an outage that has ended changes the survivor",
@@ -34,16 +34,25 @@ static bool is_healthy(const World *w, const ModelNode *node) {
         return node->fault <= FAULT_BLOCKED && (!node->has_dead_gateway || is_in_majority(w, node));
 }
 
-static Verdict judge_lasting_fault(const World *w, const ModelNode *winner, const ModelNode *loser) {
-        Isolation own = world_isolation(w, winner, w->kill.usec),
-                  other = world_isolation(w, loser, w->split_usec);
+/* Pacemaker has had no agent running on the node for some of that time. */
+static bool was_between_attempts(const World *w, const ModelNode *node, uint64_t usec) {
+        return node->agent == AGENT_NONE || node->agent_began_usec + usec > w->kill.usec;
+}
 
-        if (is_healthy(w, winner) || own == ISOLATION_NONE || loser->fault >= FAULT_HUNG ||
+static Verdict judge_lasting_fault(const World *w, const ModelNode *winner, const ModelNode *loser) {
+        Isolation own = world_isolation(w, winner, w->kill.usec - REACTION_USEC);
+
+        if (is_healthy(w, winner) || own == ISOLATION_NONE ||
+                own != world_isolation(w, winner, w->kill.usec) || loser->fault >= FAULT_HUNG ||
                 (w->has_merged && own == ISOLATION_GATEWAY_SILENT))
                 return VERDICT_RIGHT;
         if (is_healthy(w, loser))
                 return VERDICT_HEALTHY_LOSES;
-        if (own != ISOLATION_LINKS_DOWN || other != ISOLATION_GATEWAY_SILENT)
+        if (world_isolation(w, loser, w->kill.usec - RECOVERY_USEC) == ISOLATION_NONE)
+                return was_between_attempts(w, loser, RECOVERY_USEC) ? VERDICT_GAP_BETWEEN_ATTEMPTS
+                                                                     : VERDICT_HEALTHY_LOSES;
+        if (own != ISOLATION_LINKS_DOWN ||
+                world_isolation(w, loser, w->split_usec) != ISOLATION_GATEWAY_SILENT)
                 return VERDICT_RIGHT;
         return w->kill.was_out_of_attempts && w->cluster.settings.timeout < 60 ? VERDICT_GAP_OUT_OF_ATTEMPTS
                                                                                : VERDICT_WEAK_LOSES;
@@ -58,18 +67,24 @@ static bool prefers_active(const World *w) {
                                                                             ELECTION_USEC + REACTION_USEC;
 }
 
-static Verdict judge_ended_outage(const World *w, const ModelNode *loser) {
+static Verdict judge_ended_outage(const World *w, const ModelNode *winner, const ModelNode *loser) {
+        uint64_t repair_usec = world_repair(w, loser);
+
         if (!prefers_active(w) || w->kill.target != ACTIVE || loser->fault >= FAULT_HUNG ||
-                loser->has_dead_gateway || w->repair_usec == NEVER ||
-                w->kill.usec < w->repair_usec + REACTION_USEC)
+                loser->has_dead_gateway || repair_usec == NEVER)
+                return VERDICT_RIGHT;
+        /* After an outage of both, the winner's own repair has let it ask. */
+        bool is_together = repair_usec == world_repair(w, winner) && !winner->has_dead_gateway &&
+                           w->cluster.is_cib_readable && w->kill.had_waited &&
+                           winner->race.improved_usec != 0 && !w->kill.was_out_of_attempts;
+        if (w->kill.usec < repair_usec + (is_together ? 0 : REACTION_USEC))
                 return VERDICT_RIGHT;
         /* The nodes have met again before the active one could begin an attempt. No agent has a say in that. */
         if (loser->fencing[w->kill.by].n_attempts == 0)
                 return VERDICT_RIGHT;
-        bool was_delayed =
-                loser->agent == AGENT_NONE || loser->agent_began_usec + REACTION_USEC > w->kill.usec;
-        return was_delayed && !w->kill.had_seen_repair ? VERDICT_GAP_BETWEEN_ATTEMPTS
-                                                       : VERDICT_SURVIVOR_CHANGED;
+        return was_between_attempts(w, loser, REACTION_USEC) && (!is_together || w->cluster.level_usec > 0)
+                       ? VERDICT_GAP_BETWEEN_ATTEMPTS
+                       : VERDICT_SURVIVOR_CHANGED;
 }
 
 static bool has_waited_needlessly(const World *w, const ModelNode *winner, const ModelNode *loser) {
@@ -107,5 +122,5 @@ Verdict world_judge(const World *w) {
         const ModelNode *winner = &w->nodes[w->kill.by], *loser = &w->nodes[w->kill.target];
         if (has_waited_needlessly(w, winner, loser))
                 return VERDICT_NEEDLESS_WAIT;
-        return judge_lasting_fault(w, winner, loser) ?: judge_ended_outage(w, loser);
+        return judge_lasting_fault(w, winner, loser) ?: judge_ended_outage(w, winner, loser);
 }

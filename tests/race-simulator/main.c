@@ -9,6 +9,7 @@
 
 #define SLOW_USEC   (20 * SEC)
 #define OUTAGE_USEC (400 * SEC) /* longer than any wait */
+#define LEVEL_USEC  (60 * SEC) /* fence_kdump, which Pacemaker tries twice */
 #define REJOIN_USEC (30 * SEC)
 
 /* Consecutive seeds go through all combinations. */
@@ -23,10 +24,18 @@ static RaceSettings settings_of(uint64_t seed) {
                 .max_attempts = 10 };
 }
 
+/* Short ones meet the most delays. */
+static uint64_t choose_outage(Events *random) {
+        if (random_percent(random, 30))
+                return NEVER;
+        return random_below(random, random_percent(random, 50) ? OUTAGE_USEC / 4 : OUTAGE_USEC);
+}
+
 static void choose_faults(World *w) {
         ModelNode *const end = w->nodes + w->cluster.n_nodes;
         ModelNode *lost = &w->nodes[random_below(w->random, w->cluster.n_nodes)];
-        bool is_switch = random_percent(w->random, 30);
+        bool is_switch = random_percent(w->random, 30), returns_at_once = random_percent(w->random, 70);
+        uint64_t outage_usec = choose_outage(w->random);
 
         for (ModelNode *node = w->nodes; node < end; node++) {
                 if (TAKE(node->is_killed, false) || node->fault >= FAULT_HUNG)
@@ -34,18 +43,16 @@ static void choose_faults(World *w) {
                 node->fault = is_switch
                                       ? (Fault) random_between(w->random, FAULT_OFF_BRIDGE, FAULT_NO_CARRIER)
                                       : FAULT_NONE;
+                node->outage_usec = returns_at_once ? outage_usec : choose_outage(w->random);
                 node->has_dead_gateway = random_percent(w->random, 15);
                 node->slow_usec = random_percent(w->random, 30) ? SLOW_USEC : 0;
         }
         lost->fault = (Fault) random_between(
                 w->random, is_switch ? FAULT_OFF_BRIDGE : FAULT_BLOCKED, _FAULT_MAX - 1);
-}
-
-/* Short ones meet the most delays. */
-static uint64_t choose_outage(Events *random) {
-        if (random_percent(random, 30))
-                return NEVER;
-        return random_below(random, random_percent(random, 50) ? OUTAGE_USEC / 4 : OUTAGE_USEC);
+        /* The wait then counts from the split, which keeps no order between two nodes that wait. */
+        for (ModelNode *node = w->nodes; node < end; node++)
+                node->has_full_run = (lost->fault >= FAULT_HUNG || (node == lost && !is_switch)) &&
+                                     w->cluster.level_usec == 0 && random_percent(w->random, 10);
 }
 
 static void print_violation(const World *w, uint64_t seed, Verdict verdict) {
@@ -58,13 +65,18 @@ static void print_violation(const World *w, uint64_t seed, Verdict verdict) {
                 s->delay_max, s->timeout, w->cluster.ignores_quorum ? " no-quorum-policy=ignore" : "",
                 w->cluster.has_old_pacemaker ? ", Pacemaker 2.1.5" : "",
                 w->cluster.is_cib_readable ? "" : ", CIB unreadable");
-        for (unsigned i = 0; i < w->cluster.n_nodes; i++)
-                printf("  node %u: %s%s%s\n", i, faults[w->nodes[i].fault],
-                        w->nodes[i].has_dead_gateway ? ", dead gateway" : "",
-                        w->nodes[i].slow_usec > 0 ? ", slow" : "");
-        if (w->repair_usec != NEVER)
-                printf("  the network is back after %.1f s\n",
-                        (double) (w->repair_usec - w->split_usec) / SEC);
+        if (w->cluster.level_usec > 0)
+                puts("  an earlier level fails");
+        for (unsigned i = 0; i < w->cluster.n_nodes; i++) {
+                const ModelNode *node = &w->nodes[i];
+
+                printf("  node %u: %s%s%s%s", i, faults[node->fault],
+                        node->has_dead_gateway ? ", dead gateway" : "", node->slow_usec > 0 ? ", slow" : "",
+                        node->has_full_run ? ", /run is full" : "");
+                if (node->fault != FAULT_NONE && node->outage_usec != NEVER)
+                        printf("; its network is back after %.1f s", (double) node->outage_usec / SEC);
+                puts("");
+        }
         if (w->kill.usec != NEVER)
                 printf("  node %u kills node %u after %.1f s\n", w->kill.by, w->kill.target,
                         (double) (w->kill.usec - w->split_usec) / SEC);
@@ -72,15 +84,16 @@ static void print_violation(const World *w, uint64_t seed, Verdict verdict) {
 
 static void run_seed(uint64_t seed, uint64_t counts[static _VERDICT_MAX]) {
         _cleanup_(events_freep) Events *random = events_new(seed);
-        World w = { random, { .settings = settings_of(seed) }, .now_usec = SEC };
+        World w = { random, { .settings = settings_of(seed) }, .now_usec = 1000 * SEC };
 
         w.cluster.n_nodes = random_percent(random, 25) ? 3 : 2;
         w.cluster.is_cib_readable = random_percent(random, 90);
         w.cluster.ignores_quorum = w.cluster.n_nodes == 3 && random_percent(random, 50);
+        w.cluster.level_usec = random_percent(random, 10) ? LEVEL_USEC : 0;
         w.cluster.has_old_pacemaker = random_percent(random, 50);
         for (unsigned n = 0; n < 2; n++, w.now_usec += REJOIN_USEC) {
                 choose_faults(&w);
-                world_run(&w, choose_outage(random));
+                world_run(&w);
                 Verdict verdict = world_judge(&w);
 
                 if (counts[verdict]++ == 0 && VERDICT_IS_VIOLATION(verdict))

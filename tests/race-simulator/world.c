@@ -15,8 +15,14 @@ static bool is_running(const ModelNode *node) {
         return !node->is_killed && node->fault < FAULT_HUNG;
 }
 
+uint64_t world_repair(const World *w, const ModelNode *node) {
+        if (node->fault == FAULT_NONE)
+                return w->split_usec;
+        return node->outage_usec == NEVER ? NEVER : w->split_usec + node->outage_usec;
+}
+
 Isolation world_isolation(const World *w, const ModelNode *node, uint64_t usec) {
-        Fault fault = usec < w->repair_usec ? node->fault : FAULT_NONE;
+        Fault fault = usec < world_repair(w, node) ? node->fault : FAULT_NONE;
 
         if (fault == FAULT_NO_CARRIER)
                 return ISOLATION_LINKS_DOWN;
@@ -48,13 +54,11 @@ static Membership membership_of(const World *w) {
 }
 
 static void merge(World *w) {
-        unsigned n_running = 0;
-
-        for (const ModelNode *node = w->nodes; node < w->nodes + w->cluster.n_nodes; node++)
-                n_running += is_running(node);
-        if (w->has_merged || n_running < w->cluster.n_nodes || w->repair_usec == NEVER ||
-                w->now_usec < w->repair_usec + MERGE_USEC)
+        if (w->has_merged)
                 return;
+        for (const ModelNode *node = w->nodes; node < w->nodes + w->cluster.n_nodes; node++)
+                if (!is_running(node) || w->now_usec - MERGE_USEC < world_repair(w, node))
+                        return;
         w->has_merged = true;
         w->membership_usec = w->now_usec;
 }
@@ -69,19 +73,24 @@ static bool is_controller(const World *w, const ModelNode *node) {
                                            partition_of(w, node) != PARTITION_NO_MAJORITY);
 }
 
+static bool is_held_back(const World *w, const ModelNode *node, unsigned target) {
+        return target == ACTIVE && partition_of(w, node) == PARTITION_NO_MAJORITY;
+}
+
 static void begin_attempt(World *w, ModelNode *node, unsigned target) {
         const RaceSettings *s = &w->cluster.settings;
         Fencing *fencing = &node->fencing[target];
         uint64_t delay_sec = s->delay_max > 0 ? random_below(w->random, s->delay_max) : 0;
 
-        if (target == ACTIVE && partition_of(w, node) == PARTITION_NO_MAJORITY)
+        if (is_held_back(w, node, target))
                 delay_sec += s->priority_delay;
         assert(node->n_queued < ELEMENTSOF(node->queue));
-        node->queue[node->n_queued++] =
-                (Attempt){ target, ++fencing->n_attempts, w->now_usec + delay_sec * SEC };
+        node->queue[node->n_queued++] = (Attempt){ target, ++fencing->n_attempts,
+                w->now_usec + w->cluster.level_usec + delay_sec * SEC };
         fencing->next_usec = NEVER;
         if (w->cluster.has_old_pacemaker)
-                fencing->expiry_usec = w->now_usec + (s->timeout + s->delay_max) * SEC * 12 / 10;
+                fencing->expiry_usec =
+                        w->now_usec + w->cluster.level_usec + (s->timeout + s->delay_max) * SEC * 12 / 10;
 }
 
 static void end_attempt(World *w, Fencing *fencing, bool has_succeeded) {
@@ -147,10 +156,15 @@ static void look(World *w, ModelNode *node) {
 
         if (isolation == ISOLATION_GATEWAY_SILENT && w->now_usec < node->step_usec)
                 return;
-        race_note_look(race, isolation_suspicion(isolation, partition_of(w, node)), w->now_usec);
+        race_note_look(race, isolation_suspicion(isolation, partition_of(w, node)), partition_of(w, node),
+                w->now_usec);
         node->has_race = node->has_race || race->suspicion != SUSPICION_NONE;
-        if (node->has_race && w->cluster.is_cib_readable)
+        if (node->has_race && w->cluster.is_cib_readable && !race->settings.are_known) {
                 race->settings = w->cluster.settings;
+                race->settings.prefers_target = is_held_back(w, node, node->attempt.target);
+        }
+        if (node->has_race && node->has_full_run)
+                race_note_unstored(race);
         if (node->has_race && w->now_usec < race_end(race) &&
                 w->nodes[node->attempt.target].fault != FAULT_OFF) {
                 /* The first pause includes the queries of the CIB and of the target's status. */
@@ -164,8 +178,7 @@ static void look(World *w, ModelNode *node) {
 static void kill_target(World *w, ModelNode *node) {
         if (w->kill.usec == NEVER)
                 w->kill = (Kill){ w->now_usec, index_of(w, node), node->attempt.target, node->has_race,
-                        node->race.improved_usec != 0,
-                        node->race.n_attempts + 1 >= w->cluster.settings.max_attempts };
+                        node->race.n_attempts >= w->cluster.settings.max_attempts };
         w->nodes[node->attempt.target].is_killed = true;
         end_agent(w, node, true);
 }
@@ -207,11 +220,10 @@ static bool is_busy(const World *w, const ModelNode *node) {
         return node->agent != AGENT_NONE || node->n_queued > 0;
 }
 
-void world_run(World *w, uint64_t outage_usec) {
+void world_run(World *w) {
         ModelNode *const end = w->nodes + w->cluster.n_nodes;
 
         w->split_usec = w->membership_usec = w->now_usec;
-        w->repair_usec = outage_usec == NEVER ? NEVER : w->now_usec + outage_usec;
         w->has_merged = false;
         w->kill = (Kill){ NEVER };
         for (ModelNode *node = w->nodes; node < end; node++)

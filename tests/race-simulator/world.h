@@ -10,8 +10,8 @@
  *   agent still runs, but the result is ignored.
  * - A failed attempt is repeated, up to stonith-max-attempts. When the partitions merge, the attempts under way go on, and no other begins.
  *
- * The host kills the target of the first request that reaches it. The model imitates race-wait.c. It has no fencing levels, and no request
- * fails. */
+ * The host kills the target of the first request that reaches it. The model imitates race-wait.c. An earlier fencing level is a delay of each
+ * attempt, and no request fails. */
 
 #include "../simulator/events.h"
 #include "isolation.h"
@@ -21,6 +21,7 @@
 
 #define ELECTION_USEC (3 * SEC) /* at most */
 #define REACTION_USEC (3 * SEC) /* at most, from a change that a waiting agent can see to the kill */
+#define RECOVERY_USEC (15 * SEC) /* the same for a node that gives the other a head start */
 
 enum { MODEL_NODES_MAX = 3, ACTIVE = 0 /* the node with the priority */ };
 
@@ -37,6 +38,7 @@ typedef enum Fault {
 typedef struct Cluster {
         unsigned n_nodes;
         RaceSettings settings;
+        uint64_t level_usec; /* until an earlier level has failed */
         bool is_cib_readable, ignores_quorum, has_old_pacemaker;
 } Cluster;
 
@@ -63,7 +65,8 @@ typedef struct Fencing {
 
 typedef struct ModelNode {
         Fault fault;
-        bool has_dead_gateway;
+        uint64_t outage_usec; /* the length of a fault of the network, or NEVER */
+        bool has_dead_gateway, has_full_run;
         uint64_t slow_usec;
 
         bool is_killed;
@@ -84,7 +87,7 @@ typedef struct ModelNode {
 typedef struct Kill {
         uint64_t usec; /* NEVER: there was none */
         unsigned by, target;
-        bool had_waited, had_seen_repair, was_out_of_attempts;
+        bool had_waited, was_out_of_attempts;
 } Kill;
 
 typedef struct World {
@@ -92,14 +95,16 @@ typedef struct World {
         Cluster cluster;
         ModelNode nodes[MODEL_NODES_MAX];
         uint64_t now_usec, split_usec;
-        uint64_t repair_usec; /* when the faults of the network end, or NEVER */
         uint64_t membership_usec;
         bool has_merged;
         Kill kill;
 } World;
 
 /* Runs from the split, with the faults of the nodes, until Pacemaker has nothing left to do. */
-void world_run(World *w, uint64_t outage_usec);
+void world_run(World *w);
+
+/* When the node has its network back, or NEVER. */
+uint64_t world_repair(const World *w, const ModelNode *node);
 
 /* What the node's agent would find. */
 Isolation world_isolation(const World *w, const ModelNode *node, uint64_t usec);

@@ -77,6 +77,17 @@ Test(isolation, an_isolated_node_waits_and_says_why) {
         }
 }
 
+Test(isolation, evidence_that_is_merely_gone_is_no_repair) {
+        const NetworkFacts nothing = facts_of("", ""), no_route = facts_of(".", ""),
+                           answer = facts_of(".", ".");
+
+        cr_expect_eq(isolation_since(&nothing, SUSPICION_STRONG), ISOLATION_LINKS_DOWN);
+        cr_expect_eq(isolation_since(&no_route, SUSPICION_WEAK), ISOLATION_GATEWAY_SILENT);
+        cr_expect_eq(isolation_since(&no_route, SUSPICION_STRONG), ISOLATION_NONE, "the carrier is back");
+        cr_expect_eq(isolation_since(&answer, SUSPICION_WEAK), ISOLATION_NONE);
+        cr_expect_eq(isolation_since(&nothing, SUSPICION_NONE), ISOLATION_NONE);
+}
+
 /* As the kernel does it, so that the test holds for either byte order. */
 static void print_socket(const char *text, char ret[static 256]) {
         char hex[33] = "";

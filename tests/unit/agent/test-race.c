@@ -21,7 +21,7 @@ static Race race_with(RaceSettings settings, unsigned lag_sec, Suspicion suspici
 
         race.settings = settings;
         race_note_attempt(&race, NOW_USEC);
-        race_note_look(&race, suspicion, NOW_USEC);
+        race_note_look(&race, suspicion, PARTITION_NO_MAJORITY, NOW_USEC);
         return race;
 }
 
@@ -92,16 +92,32 @@ Test(race, a_single_attempt_keeps_half_of_its_time_for_the_request) {
         cr_expect_eq(seconds_of(&race), 30);
 }
 
-Test(race, only_a_fixed_delay_after_this_split_is_repeated) {
-        static const unsigned rows[][2] = { { 2, 20 }, { 16, 36 }, { 86400, 20 } };
+Test(race, the_last_of_two_attempts_asks_at_once) {
+        Race race = race_with(settings_with("stonith-max-attempts", "2"), 0, SUSPICION_STRONG);
+
+        cr_expect_eq(seconds_of(&race), 80);
+        race_note_attempt(&race, NOW_USEC + 61 * USEC_PER_SEC);
+        cr_expect_eq(seconds_of(&race), 61);
+}
+
+Test(race, after_an_outage_the_delay_of_the_device_keeps_its_order) {
+        static const unsigned rows[][2] = { { 0, 20 }, { 6, 24 }, { 16, 30 }, { 86400, 30 } };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 Race race = race_with(
                         settings_with("pcmk_delay_base", "node1:15s"), rows[i][0], SUSPICION_STRONG);
 
-                race_note_look(&race, SUSPICION_NONE, NOW_USEC + 20 * USEC_PER_SEC);
+                race_note_look(&race, SUSPICION_NONE, PARTITION_NO_MAJORITY, NOW_USEC + 20 * USEC_PER_SEC);
                 cr_expect_eq(seconds_of(&race), rows[i][1], "a lag of %u s", rows[i][0]);
         }
+}
+
+Test(race, a_wait_without_a_file_or_a_membership_ends_in_its_attempt) {
+        Race race = race_with(race_settings_parse(""), 0, SUSPICION_STRONG);
+
+        race.membership = 0;
+        race_note_unstored(&race);
+        cr_expect_eq(seconds_of(&race), 30);
 }
 
 Test(race, without_a_known_membership_only_a_recent_race_continues) {
