@@ -134,7 +134,7 @@ static void start_agent(World *w, ModelNode *node) {
         node->is_first_look = true;
         set_agent(w, node, AGENT_LOOKING, SILENCE_USEC);
 
-        node->has_race = node->has_race &&
+        node->has_race = node->has_race && !node->has_full_run &&
                          race_continues(&node->race, membership_of(w), partition_of(w, node), w->now_usec);
         if (!node->has_race)
                 node->race = race_begin(membership_of(w), w->now_usec);
