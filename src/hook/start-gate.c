@@ -253,19 +253,33 @@ bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
 /* libvirt does not tell its hooks which file it restores. But only a guest that has run since its last fence can have been saved since.
  * "prepare" judges a managed image. */
 bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
-        const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
+        _cleanup_(gate_done) Gate gate = {};
+        char doubt[DOUBT_CAUSE_SIZE];
 
-        if (!domain.uuid[0] || image_may_exist(name))
+        if (image_may_exist(name))
+                return true;
+        gate_load_lists(&gate);
+        const GateDomain domain = identify_domain(&gate, name, xml, size);
+        if (!domain.uuid[0])
                 return true;
         uint64_t here_usec = state_time(DIR_STARTED, domain.uuid),
                  peers_usec = inventory_last_run(domain.uuid),
                  ran_usec = here_usec > peers_usec ? here_usec : peers_usec;
-        if (image_state_at(name, &domain, ran_usec ?: 1) != IMAGE_OUTDATED)
+        ImageState state = image_state_at(name, &domain, ran_usec ?: 1);
+        if (state >= IMAGE_CURRENT)
                 return true;
-        (void) fprintf(stderr,
-                "fence-virt: the domain was fenced, and is not known to have run since, so its memory must not be restored. Boot it instead, with virsh start or virsh create. "
-                "If it has run and was saved after its last fence, run \"touch %s/%s\", and restore it again.\n",
-                state_dir_path(DIR_STARTED), domain.uuid);
+        if (state == IMAGE_IN_DOUBT) {
+                doubt_explain(doubt);
+                (void) fprintf(stderr,
+                        "fence-virt: not restoring the domain: it may have been fenced since it was saved, and %s. If it has not, ",
+                        doubt);
+        } else
+                (void) fputs(
+                        "fence-virt: the domain was fenced, and is not known to have run since, so its memory must not be restored. Boot it instead, with virsh start or virsh create. "
+                        "If it has run and was saved after its last fence, ",
+                        stderr);
+        (void) fprintf(stderr, "run \"touch %s/%s\", and restore it again.\n", state_dir_path(DIR_STARTED),
+                domain.uuid);
         return false;
 }
 
