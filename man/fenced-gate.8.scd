@@ -91,7 +91,7 @@ libvirt does not tell its hooks which file it restores. So the hook refuses *vir
 or on a connected one. A guest that was never fenced, or was saved after it had run again, can be restored on any host.
 
 A host that was away for all of that time has not seen the guest run, and refuses too. Restore the image on the host that has saved it, or type the
-command that the refusal prints.
+command that the refusal prints. That is also needed after a boot, while a host is absent that may have fenced the guest meanwhile.
 
 # STARTS
 
@@ -222,7 +222,7 @@ A lock that is not renewed expires after ten seconds, or as soon as its host is 
 admitted the start before the hosts lost contact, another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
 
 A start that began under the lock is refused however long your own scripts delay it, also those for other domains. The lock therefore stays until
-libvirt on that host runs no script or other program. If one hangs, or the executor is stopped, the refusal prints the command that removes the lock.
+libvirt on that host runs no script or other program, except those that save or migrate a guest. If one hangs, or the executor is stopped, the refusal prints the command that removes the lock.
 
 The host of a fenced guest also holds the lock while its libvirt is late in cleaning up, if that would take a shared image from the next
 instance; see "Images on a shared file system" in *fence-virt*(7).

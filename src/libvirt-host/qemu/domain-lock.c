@@ -111,8 +111,23 @@ bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations) {
         return find_hook(qemu, &(HookSearch){ operations, qemu_daemon_pid(), 0, UINT64_MAX, "" }) != 0;
 }
 
-/* QEMU and its helpers are no children of the daemon, and libvirt holds no lock while libvirt_iohelper copies a guest's memory. A script that
- * has exited counts until libvirt has gone on. */
+/* libvirt holds no lock while these programs copy a guest's memory. A script may have executed ssh too, but not with that command. */
+static bool copies_memory(int proc, pid_t pid, const ProcessStat *stat) {
+        static const char *const programs[] = { "libvirt_iohelpe", "bzip2", "gzip", "lzop", "xz", "zstd" };
+        static const char command[] = "virt-ssh-helper";
+        char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
+
+        for (size_t i = 0; i < ELEMENTSOF(programs); i++)
+                if (streq(stat->comm, programs[i]))
+                        return true;
+        if (!streq(stat->comm, "ssh"))
+                return false;
+        (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
+        ssize_t n = read_file(proc, path, 0, arguments, sizeof(arguments));
+        return n > 0 && memmem(arguments, (size_t) n, command, strlen(command));
+}
+
+/* QEMU and its helpers are no children of the daemon. A script that has exited counts until libvirt has gone on. */
 bool qemu_may_delay_start(void) {
         _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         pid_t daemon = qemu_daemon_pid(), pid = 0;
@@ -123,7 +138,7 @@ bool qemu_may_delay_start(void) {
                 return false;
         while (dir && (r = process_next(dir, &pid)) > 0)
                 if (process_stat(dirfd(dir), pid, &stat) >= 0 && stat.parent == daemon &&
-                        !starts_with(stat.comm, "libvirt_iohelp"))
+                        !copies_memory(dirfd(dir), pid, &stat))
                         return true;
         return r < 0;
 }
