@@ -35,10 +35,11 @@ static SnapshotKind classify_snapshot(virDomainSnapshotPtr snapshot, uint64_t ac
 
         if (!seconds)
                 return SNAPSHOT_OTHER;
-        if (strtoull((const char *) seconds, NULL, 10) * USEC_PER_SEC <= accepted_usec)
-                return SNAPSHOT_OLD;
-        return xml_first(top, "disks/disk[@snapshot = 'external']", "") ? SNAPSHOT_OTHER
-                                                                        : SNAPSHOT_NEW_INTERNAL;
+        uint64_t created_usec = strtoull((const char *) seconds, NULL, 10) * USEC_PER_SEC;
+        /* That time is rounded down, and the creation of an external snapshot must not pass for a revert to it. */
+        if (xml_first(top, "disks/disk[@snapshot = 'external']", ""))
+                return created_usec + USEC_PER_SEC <= accepted_usec ? SNAPSHOT_OLD : SNAPSHOT_OTHER;
+        return created_usec <= accepted_usec ? SNAPSHOT_OLD : SNAPSHOT_NEW_INTERNAL;
 }
 
 /* A revert rewrites the definition and the file of its snapshot, from which the later snapshots descend. libvirt keeps no better trace. The
