@@ -144,10 +144,11 @@ succeeds meanwhile. An _off_ or _on_ through this host ends the repetition as so
 
 If the agent's _on_ times out or is killed, the platform may still start the machine. For five minutes, an _off_ therefore waits until the machine
 runs and then stops it, or fails at its timeout. This also follows a start that Proxmox VE has refused, because _fence\_pve_ waits for that in the same way.
+Repeat the _off_ within two minutes, as Pacemaker does; see above for a machine that has been off for longer.
 
 If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
 without another stop. If the platform is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is off.
-An _off_ through this host ends that.
+It also does so if you have stopped the machine by hand meanwhile, unless you send an _off_ through this host.
 
 # SEE ALSO
 

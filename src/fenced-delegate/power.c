@@ -187,8 +187,9 @@ static RemoteStart start_again(void *state, Job *job) {
                 return REMOTE_START_DONE;
         if (operation.delegate->stuck)
                 return REMOTE_START_FAILED;
-        return power == POWER_OFF && !start_is_pending(operation.machine) ? REMOTE_START_REFUSED
-                                                                          : REMOTE_START_UNCONFIRMED;
+        if (power != POWER_OFF)
+                return REMOTE_START_UNCONFIRMED;
+        return start_is_pending(operation.machine) ? REMOTE_START_PENDING : REMOTE_START_REFUSED;
 }
 
 /* The state since the request was received. Each run of the agent is a login, so this reuses the request's lookup. */
@@ -249,14 +250,17 @@ static bool await_pending_start(const PowerOperation *operation, Job *job) {
         Delegate *delegate = operation->delegate;
 
         while (start_is_pending(operation->machine)) {
-                if (agent_get_power(delegate, job, operation->machine, true, job->input.deadline_usec) ==
-                        POWER_ON)
+                PowerState power =
+                        agent_get_power(delegate, job, operation->machine, true, job->input.deadline_usec);
+
+                if (power == POWER_OFF && was_just_left_off(operation->machine, job))
+                        remote_mark_left_off(remote_directory(DIR_DELEGATE), operation->machine->uuid);
+                if (power == POWER_ON)
                         remote_forget_start(remote_directory(DIR_DELEGATE), operation->machine->uuid);
                 else if (delegate->stuck || job_is_abandoned(job) ||
                          !wait_interval(START_POLL_USEC, job->input.deadline_usec)) {
                         job_fail(job,
-                                "The platform may still execute an earlier start of the machine. Try again once it runs, "
-                                "or in %d minutes",
+                                "The platform may still execute an earlier start of the machine, for up to %d minutes. Keep trying",
                                 REMOTE_PENDING_START_MIN);
                         return false;
                 }

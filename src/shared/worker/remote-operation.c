@@ -151,7 +151,7 @@ uint64_t remote_left_off_usec(StateDir directory, const char *uuid) {
         return read_time(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX));
 }
 
-static void mark_left_off(StateDir directory, const char *uuid) {
+void remote_mark_left_off(StateDir directory, const char *uuid) {
         if (!write_time(directory, FILE_NAME(uuid, LEFT_OFF_SUFFIX)))
                 log_warning("Cannot note that %s is off. Check the free space of /run", uuid);
 }
@@ -297,7 +297,7 @@ static void change_power(const RemoteBackend *backend, RemoteOperation *op, Job 
                 return;
         if (request->action == ACTION_REBOOT)
                 (void) state_touch(backend->directory, FILE_NAME(request->uuid, UNANSWERED_SUFFIX), 0);
-        mark_left_off(backend->directory, request->uuid);
+        remote_mark_left_off(backend->directory, request->uuid);
         /* Never written in a later phase, when it would also cover requests for the restarted machine. */
         fence_record_write(backend->directory, request);
         if (was_running || job->result.result == WORKER_OFF_PROVEN) {
@@ -355,12 +355,13 @@ static bool start_repeatedly(const RemoteBackend *backend, RemoteOperation *op, 
 
         forget_late_stop(backend->directory, uuid);
         for (uint64_t usec = START_PAUSE_MIN_USEC;; usec = min_usec(2 * usec, START_PAUSE_MAX_USEC)) {
-                remote_forget_left_off(backend->directory, uuid);
                 RemoteStart start = backend->start(backend->state, job);
 
-                if (start == REMOTE_START_REFUSED)
-                        mark_left_off(backend->directory, uuid);
+                if (start == REMOTE_START_REFUSED || start == REMOTE_START_PENDING)
+                        remote_mark_left_off(backend->directory, uuid);
                 else
+                        remote_forget_left_off(backend->directory, uuid);
+                if (start != REMOTE_START_REFUSED)
                         save_start_time(op);
                 if (start == REMOTE_START_DONE || start == REMOTE_START_FAILED)
                         return start == REMOTE_START_DONE;

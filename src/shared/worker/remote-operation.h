@@ -20,6 +20,7 @@ typedef struct RemoteOperation RemoteOperation;
 typedef enum RemoteStart {
         REMOTE_START_FAILED = 0, /* a repetition would not help */
         REMOTE_START_UNCONFIRMED, /* the machine's state is unknown, or it is still starting */
+        REMOTE_START_PENDING, /* the machine is confirmed to be still off, but the start may yet come */
         REMOTE_START_REFUSED, /* the machine is confirmed to be still off */
         REMOTE_START_DONE,
 } RemoteStart;
@@ -66,6 +67,8 @@ bool remote_is_awaited(StateDir directory, const char *uuid);
 /* When the machine, which fence-virt has stopped and not started since, was last confirmed off (CLOCK_BOOTTIME). Otherwise 0. */
 uint64_t remote_left_off_usec(StateDir directory, const char *uuid);
 #define REMOTE_LEFT_OFF_UNDATED UINT64_C(1) /* the time is unknown */
+/* For a backend that has seen such a machine still off. */
+void remote_mark_left_off(StateDir directory, const char *uuid);
 /* For a backend that has seen the machine running. */
 void remote_forget_left_off(StateDir directory, const char *uuid);
 
