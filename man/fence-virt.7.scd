@@ -175,7 +175,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
 	- an image of *virsh save*, if the guest has run since the fence. The restart of a _reboot_ counts;
-	- *virsh restore* on a host that is not connected;
+	- *virsh restore* on a host that is not connected, or that has lost contact with the host of the fence, as while its fence-virt is stopped;
 	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
@@ -257,6 +257,9 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
 
+	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
+	so that autostart does not make a second instance. Use libvirt 11.3 or later.
+
 	If an engine or another platform refuses the start for a minute, the guest stays off too. The reboot then has the result _off-start-failed_ in
 	*fence-virtctl history*. Remove the cause, and start the guest on the platform. The same is needed if the platform stops the guest more than
 	ten minutes after the reboot has failed, or although it has reported an error.
@@ -275,9 +278,6 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	but does not show yet, while the engine is very slow or has just been unreachable.
 
 	After an _off_ that follows a failed restart, check on the platform that no start of the guest is in progress.
-
-	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
-	so that autostart does not make a second instance. Use libvirt 11.3 or later.
 
 *Save during a fence*
 	This needs a rare order of events. A fence finds web2 off. Before the fence has ended, somebody restores web2 and saves it again, and QEMU is
@@ -538,7 +538,7 @@ would refuse its writes. Extended attributes do not help: libvirt disregards the
 So if the clean-up takes longer than half a second, connected hosts refuse to start the guest until it has ended. Repair or restart libvirt on the guest's old
 host, or switch that host off. The old host does not enter maintenance meanwhile. If the refusal outlasts a restart of libvirt and its scripts,
 run *rm /run/fence-virt-helpers/relabelled/*_UUID_ there, with the domain's UUID.
-Hosts that are not connected have no such protection. Nor has an image on a local file system that the old host exports.
+Hosts that are not connected have no such protection, so do not stop corosync or fence-virt on the old host either. Nor has an image on a local file system that the old host exports.
 
 With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing
 files, and no start has to wait; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members
