@@ -179,7 +179,7 @@ The node then asks in any case, after its own *-w*, so one node survives even if
 - Pacemaker is about to give up. The wait ends when the last attempt of _stonith-max-attempts_ begins, or halfway through it if it is the only one.
 
 Pacemaker ends an agent at its timeout, and the next attempt continues the wait from _/run/fence\_virt.race1_. If _/run_ is full, the
-wait counts from the split instead. The fencing history shows the earlier attempts as
+wait counts from the split instead, which includes the time of earlier fencing levels. The fencing history shows the earlier attempts as
 failed. With fencing levels, Pacemaker tries the next level after each of them.
 
 The wrong node can still survive in two cases. The attempts may run out too early: with a timeout of 20 seconds, before strong evidence has outlasted

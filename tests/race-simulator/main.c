@@ -49,10 +49,11 @@ static void choose_faults(World *w) {
         }
         lost->fault = (Fault) random_between(
                 w->random, is_switch ? FAULT_OFF_BRIDGE : FAULT_BLOCKED, _FAULT_MAX - 1);
-        /* The wait then counts from the split, which keeps no order between two nodes that wait. */
+        /* The wait then counts from the split, and its attempts by the timeout in the CIB. That keeps no order between two nodes that wait. */
         for (ModelNode *node = w->nodes; node < end; node++)
                 node->has_full_run = (lost->fault >= FAULT_HUNG || (node == lost && !is_switch)) &&
-                                     w->cluster.level_usec == 0 && random_percent(w->random, 10);
+                                     w->cluster.level_usec == 0 && w->cluster.is_cib_readable &&
+                                     random_percent(w->random, 10);
 }
 
 static void print_violation(const World *w, uint64_t seed, Verdict verdict) {
