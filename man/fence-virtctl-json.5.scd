@@ -61,10 +61,18 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 	*agent*, *may_power_off*, *tested* (by a real power-off), *state* (_unchecked_, _working_, _failing_ or _disabled_), and
 	the *reason* for the last two.
 
+*newest_record_usec*
+	The *time_usec* of the newest record in the history of the hosts that answer, or 0. Run _history --all-hosts_ again only when it changes,
+	since each call logs in to the other hosts.
+
 *screen*
 	What the text shows, for a program that displays it. The wording and the columns may change. Each of its *lines* has a *label*, a *text*, a
 	*command* or null, and a *kind*: _verdict_, _incident_, _needs-person_, _wait_, _blocked_ or _note_. *members* and *hosts* are the
-	tables, as rows of cells with the heading first. A table that does not apply has no rows.
+	tables, as rows of cells with the heading first. A table that does not apply has no rows. *severity* (_fail_, _warn_ or _ok_) is
+	that of the whole, and *time* is the present time as text, with the zone of all times in the texts.
+
+	*problems* are those that follow from no other, in the order of the text. Each has a *severity*, a *title*, a *cause* or null, the titles of its
+	*effects*, and a *cure*. That is a list of steps, each with a *text*, which may be empty, and the *command* that follows it, or null.
 
 *groups*
 	Each has *name* (empty for _Default=allow_) and *members*.
@@ -116,7 +124,7 @@ its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resu
 ## doctor, test
 
 *ok* is true if no *checks* fail; see PROBLEMS. doctor adds *fully_ready*, which is true if *ok* and that field of status are.
-test adds *group*.
+It also adds *screen*, with *time* and *problems* as in status, and the last line of the text as *total*. test adds *group*.
 
 ## explain
 
@@ -151,6 +159,10 @@ operator has caused it.
 
 The entries of all three also have *time_usec*, by which they can be merged, and *recorded_on*: the host whose journal has the record, or
 null without _--all-hosts_. *unanswered* has the *host* and the *reason* for each host whose records are missing.
+
+*screen* has what the text shows with the same options, unless the limit is 0, or 10000 or more. *rows* is a table as in status, and *failed* says for each
+row below the heading whether it tells of a failure or a loss. *notes* are the lines below it, each with a *label*, which is empty except for a
+warning, and a *text*.
 
 ## check
 
@@ -222,7 +234,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *follows_from*
 	The index, in the same array, of the problem that causes this one; null for such a root. Cure the roots first. The text output
-	and Cockpit show the others only as effects.
+	shows the others only as effects.
 
 ## Reported by status, doctor and test
 

@@ -122,7 +122,8 @@ _$NO\_COLOR_ is set.
 	A column that is empty in every row is left out.
 
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
-	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that
+	_AllowAbsent=_ leaves to another host. Times are from this host's journal, and LAST FENCED also from the last 200 fences of each host that
+	answers. LAST ASKED requires a transport that
 	identifies the requesting domain.
 
 	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);

@@ -88,6 +88,7 @@ ctl_sources = files(
         'journal/fences.c',
         'journal/history-json.c',
         'journal/history-merge.c',
+        'journal/history-news.c',
         'journal/history-proofs.c',
         'journal/history-record.c',
         'journal/history-rows.c',

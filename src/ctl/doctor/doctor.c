@@ -131,15 +131,21 @@ int doctor_load_error(bool json, int error) {
                        : output_error(json, "failed", "Failed to examine this host: %s", strerror(-error));
 }
 
-void doctor_print(const Problems *checks) {
+static char *format_total(const Problems *checks) {
         size_t n_failures = problems_count_roots(checks, SEVERITY_FAIL),
                n_warnings = problems_count_roots(checks, SEVERITY_WARN);
+        _cleanup_free_ char *limits = problems_describe_limits(checks);
+
+        return text_format("%zu failure%s, %zu warning%s%s%s", n_failures, n_failures == 1 ? "" : "s",
+                n_warnings, n_warnings == 1 ? "" : "s", limits ? ": " : "", limits ?: "");
+}
+
+void doctor_print(const Problems *checks) {
+        _cleanup_free_ char *total = format_total(checks);
 
         for (size_t i = 0; i < checks->n; i++)
                 problem_print(checks->list[i], checks);
-        _cleanup_free_ char *limits = problems_describe_limits(checks);
-        output_line("%zu failure%s, %zu warning%s%s%s", n_failures, n_failures == 1 ? "" : "s", n_warnings,
-                n_warnings == 1 ? "" : "s", limits ? ": " : "", limits ?: "");
+        output_line("%s", total);
 }
 
 int verb_doctor(int argc, char *argv[]) {
@@ -169,10 +175,15 @@ int verb_doctor(int argc, char *argv[]) {
         bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (json) {
                 json_object *document = output_document();
+                _cleanup_free_ char *total = format_total(&d.checks);
 
                 put_bool(document, "ok", ok);
                 put_bool(document, "fully_ready", ok && d.health.fully_ready);
                 problems_put(document, "checks", &d.checks);
+                json_object *screen = put_object(document, "screen");
+                put_clock(screen, "time");
+                put_string(screen, "total", total);
+                problems_put_shown(screen, &d.checks);
                 output_print(document);
         } else
                 doctor_print(&d.checks);

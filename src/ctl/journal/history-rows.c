@@ -38,6 +38,12 @@ static bool is_success(const HistoryRecord *r) {
         return history_record_confirms_off(r) || streq(r->result, "on") || streq(r->result, "already-on");
 }
 
+static bool is_failure(const HistoryRecord *r) {
+        if (*r->host)
+                return streq(r->result, "failed") || streq(r->result, "lost");
+        return !is_success(r) || streq(r->result, "off-start-failed");
+}
+
 static bool is_change(const HistoryRecord *r) {
         return history_record_kind(r) == RECORD_HOST_EVENT || history_record_is_fence(r) ||
                streq(r->result, "on") || streq(r->result, "off");
@@ -166,6 +172,9 @@ static void add_row(Builder *b, const Entry *e) {
                             *result = format_result(&fold);
         add_cells(b, (const char *[]){
                              when, e->recorder, requester, r->action, or_null(target_of(r)), took, result });
+        size_t row = b->rows->table.n_cells / b->rows->table.n_columns - 2;
+        b->rows->failed = must(array_grow(b->rows->failed, row, sizeof(*b->rows->failed)));
+        b->rows->failed[row] = is_failure(r);
         b->rows->omits_advice = b->rows->omits_advice || *r->summary;
 
         /* To keep the order of events, no row has attempts from both sides of a change, or of the opposite answer. */
@@ -227,4 +236,9 @@ int history_make_rows(
         while (!ret->is_truncated && b->n_taken < b->n_added)
                 take_pending(b);
         return r < 0 ? r : 0;
+}
+
+void history_rows_done(HistoryRows *rows) {
+        table_done(&rows->table);
+        free(rows->failed);
 }

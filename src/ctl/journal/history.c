@@ -137,6 +137,12 @@ uint64_t history_time_of_last(History *h, const char *const matches[]) {
         return usec;
 }
 
+uint64_t history_time_of_newest(History *h) {
+        return h ? history_time_of_last(
+                           h, (const char *const[]){ HISTORY_ACTIONS, "+", HISTORY_HOST_EVENTS, NULL })
+                 : 0;
+}
+
 MemberHistory history_of_member(History *h, const char *uuid) {
         char source[MATCH_SIZE], target[MATCH_SIZE];
         MemberHistory m = {};
@@ -149,9 +155,6 @@ MemberHistory history_of_member(History *h, const char *uuid) {
         (void) snprintf(source, sizeof(source), "FENCE_SOURCE_UUID=%s", uuid);
         (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
         m.asked_usec = history_time_of_last(h, (const char *const[]){ source, NULL });
-        m.fenced_usec = history_time_of_last(
-                h, (const char *const[]){ target, ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven",
-                           "FENCE_RESULT=already-off", "FENCE_RESULT=rebooted",
-                           "FENCE_RESULT=off-start-failed", NULL });
+        m.fenced_usec = history_time_of_last(h, (const char *const[]){ target, HISTORY_FENCES, NULL });
         return m;
 }

@@ -7,6 +7,15 @@
 #include "journal/history-record.h"
 #include "journal/history-times.h"
 
+/* Matches for history_select(): the requests that the history lists, its other records, and those that say that a domain is off. */
+#define HISTORY_ACTIONS                                                                        \
+        "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
+                "FENCE_ACTION=host-on"
+#define HISTORY_HOST_EVENTS ("MESSAGE_ID=" MESSAGE_ID_HOST_EVENT)
+#define HISTORY_FENCES                                                                          \
+        ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven", "FENCE_RESULT=already-off", \
+                "FENCE_RESULT=rebooted", "FENCE_RESULT=off-start-failed"
+
 typedef struct History History;
 
 int history_open(History **ret);
@@ -28,6 +37,9 @@ int history_select(History *h, const char *const matches[]);
 
 /* The time of the newest record that matches. */
 uint64_t history_time_of_last(History *h, const char *const matches[]);
+
+/* That of the newest record that the history lists. h may be NULL. */
+uint64_t history_time_of_newest(History *h);
 
 /* Reads the next older record. Returns 1, or 0 at the end. */
 int history_previous(History *h, HistoryRecord *ret);

@@ -21,6 +21,10 @@ static const char *const limit_names[_LIMIT_MAX] = {
         [LIMIT_RESTART] = "restart",
 };
 
+const char *severity_name(Severity severity) {
+        return severities[severity].name;
+}
+
 const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n) {
         (void) snprintf(buffer, DECIMAL_SIZE, "%" PRIu64, n);
         return buffer;
@@ -267,16 +271,16 @@ static char *format_cure(const Problem *p) {
         return p->cure ? must(strdup(p->cure)) : NULL;
 }
 
-/* Cuts off the command with which a cure ends, as text_wrap() knows it. NULL if there is none. */
+/* Cuts off the command with which a cure ends. NULL if there is none. */
 static char *take_last_command(char *text) {
-        char *last = NULL;
+        size_t n = 0;
 
-        for (char *word = text; (word = strcasestr(word, "run: ")); word++)
-                last = word + strlen("run:");
-        if (!last)
-                return NULL;
-        *last = '\0';
-        return must(strdup(last + 1));
+        for (const char *command = text; (command = text_find_command(command + n, &n));)
+                if (!command[n]) {
+                        text[command - text - 1] = '\0';
+                        return must(strdup(command));
+                }
+        return NULL;
 }
 
 char *problem_action(const Problem *p, char **ret_command) {
@@ -316,6 +320,55 @@ void problem_print(const Problem *p, const Problems *all) {
         for (size_t i = 0; i < p->n_commands; i++)
                 output_line("      %-6s %s", i == 0 && !cure ? "cure" : "", p->commands[i]);
         print_effects(p, all);
+}
+
+static void put_step(json_object *steps, const char *text, const char *command) {
+        json_object *step = put_object(steps, NULL);
+
+        put_string(step, "text", text);
+        put_string(step, "command", command);
+}
+
+static void put_cure(json_object *steps, const Problem *p) {
+        _cleanup_free_ char *cure = format_cure(p);
+        const char *rest = cure ?: "";
+        size_t n = 0;
+
+        for (const char *found; (found = text_find_command(rest, &n));) {
+                _cleanup_free_ char *text = must(strndup(rest, (size_t) (found - rest) - 1)),
+                                    *command = must(strndup(found, n));
+
+                put_step(steps, text, command);
+                rest = found + n + strspn(found + n, ". ");
+        }
+        if (*rest)
+                put_step(steps, rest, NULL);
+        for (size_t i = 0; i < p->n_commands; i++)
+                put_step(steps, "", p->commands[i]);
+}
+
+void problems_put_shown(json_object *screen, const Problems *all) {
+        json_object *array = put_array(screen, "problems");
+
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+
+                if (p->root)
+                        continue;
+                _cleanup_free_ char *title = problem_title(p->summary, p->host);
+                json_object *o = put_object(array, NULL), *effects = put_array(o, "effects");
+                put_string(o, "severity", severities[p->severity].name);
+                put_string(o, "title", title);
+                put_string(o, "cause", p->cause);
+                put_cure(put_array(o, "cure"), p);
+                for (size_t k = 0; k < all->n; k++)
+                        if (all->list[k]->root == p) {
+                                _cleanup_free_ char *effect =
+                                        problem_title(all->list[k]->summary, all->list[k]->host);
+
+                                put_string(effects, NULL, effect);
+                        }
+        }
 }
 
 json_object *problem_put(json_object *array, const Problem *p) {

@@ -81,6 +81,9 @@ char *problem_action(const Problem *p, char **ret_command);
 
 /* Prints nothing for a problem that follows from another. all: the list that has its effects, or NULL. */
 void problem_print(const Problem *p, const Problems *all);
+/* Adds "problems": what problem_print() prints for each, with the commands apart from the prose. */
+void problems_put_shown(json_object *screen, const Problems *all);
+const char *severity_name(Severity severity);
 /* Returns the new entry. */
 json_object *problem_put(json_object *array, const Problem *p);
 void problems_put(json_object *parent, const char *key, const Problems *all);

@@ -4,9 +4,11 @@
 #include "basic/log.h"
 #include "basic/utf8.h"
 
+#include <ctype.h>
 #include <locale.h>
 #include <stdio.h>
 #include <sys/ioctl.h>
+#include <time.h>
 #include <wchar.h>
 
 /* With less room, the terminal's own wrapping is easier to read. */
@@ -132,6 +134,33 @@ char *text_wrap(const char *text, size_t indent, size_t width) {
                 text = word + n;
         }
         return must(wrapped);
+}
+
+static size_t command_length(const char *command) {
+        const char *p = command;
+
+        for (char mark = 0; *p; p++)
+                if (*p == '\\' && p[1] && mark != '\'')
+                        p++;
+                else if (mark)
+                        mark = (char) (*p == mark ? 0 : mark);
+                else if (*p == '\'' || *p == '"')
+                        mark = *p;
+                else if (starts_with(p, ". ") && isupper((unsigned char) p[2]))
+                        break;
+        return (size_t) (p - command);
+}
+
+const char *text_find_command(const char *text, size_t *ret_length) {
+        for (const char *p = text; *p; p++)
+                if (starts_with(p, "run: ") || starts_with(p, "Run: ") ||
+                        starts_with(p, ": fence-virtctl ")) {
+                        const char *command = strchr(p, ' ') + 1;
+
+                        *ret_length = command_length(command);
+                        return command;
+                }
+        return NULL;
 }
 
 /* 0 unless the output goes to a terminal. */
@@ -337,6 +366,25 @@ void put_time(json_object *parent, const char *key, uint64_t realtime_usec) {
                 put_null(parent, key);
         else
                 put_number(parent, key, (int64_t) (realtime_usec / USEC_PER_SEC));
+}
+
+void put_clock(json_object *parent, const char *key) {
+        char text[64];
+        struct tm tm;
+
+        bool is_valid = localtime_r(&(time_t){ time(NULL) }, &tm) &&
+                        strftime(text, sizeof(text), "%F %T %Z", &tm) > 0;
+        put_string(parent, key, is_valid ? text : "-");
+}
+
+void put_table(json_object *parent, const char *key, const Table *t) {
+        json_object *rows = put_array(parent, key), *row = NULL;
+
+        for (size_t i = 0; i < t->n_cells; i++) {
+                if (i % t->n_columns == 0)
+                        row = put_array(rows, NULL);
+                put_string(row, NULL, t->cells[i]);
+        }
 }
 
 json_object *put_object(json_object *parent, const char *key) {

@@ -35,6 +35,10 @@ size_t text_width(const char *text);
  * not in a command, which is all that follows "Run: " or "run: ". A width of 0 changes nothing. The caller frees the result. */
 char *text_wrap(const char *text, size_t indent, size_t width) __attribute__((returns_nonnull));
 
+/* Finds the first command in prose: what follows "run: ", or a call of fence-virtctl after any colon, up to the next sentence. Returns NULL if
+ * there is none. */
+const char *text_find_command(const char *text, size_t *ret_length);
+
 /* Prints a line that is never wrapped, such as a command, and flushes it. Unprintable bytes, including newlines, become '?'. */
 void output_line(const char *format, ...) _printf_(1, 2);
 /* The same for prose. On a terminal, it is wrapped with text_wrap(). */
@@ -90,6 +94,10 @@ void put_number(json_object *parent, const char *key, int64_t value);
 void put_string(json_object *parent, const char *key, const char *value);
 /* Seconds since the epoch. 0 is null. */
 void put_time(json_object *parent, const char *key, uint64_t realtime_usec);
+/* The present time as text, with the zone in which all texts have their times. */
+void put_clock(json_object *parent, const char *key);
+/* Rows of cells. */
+void put_table(json_object *parent, const char *key, const Table *t);
 /* The parent owns the result. */
 json_object *put_object(json_object *parent, const char *key);
 json_object *put_array(json_object *parent, const char *key);

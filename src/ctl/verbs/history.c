@@ -25,8 +25,8 @@ typedef struct Listing {
         HistoryRows rows;
         json_object *document;
         History *journal;
-        HistoryMerge *merge;
-        bool is_truncated;
+        HistoryMerge *for_rows, *for_records; /* the same records, since a merge is read only once */
+        bool is_truncated; /* by another host */
 } Listing;
 
 typedef struct Arguments {
@@ -105,37 +105,39 @@ static char *match_domain(const char *field, const char *domain) {
 
 /* word: as it was typed. A cluster without a host map asks for the node's name. */
 static int select_records(History *h, const char *domain, const char *word) {
-#define ACTIONS                                                                                \
-        "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
-                "FENCE_ACTION=host-on"
-#define HOST_EVENTS ("MESSAGE_ID=" MESSAGE_ID_HOST_EVENT)
         if (!domain)
-                return history_select(h, (const char *const[]){ ACTIONS, "+", HOST_EVENTS, NULL });
+                return history_select(
+                        h, (const char *const[]){ HISTORY_ACTIONS, "+", HISTORY_HOST_EVENTS, NULL });
 
         _cleanup_free_ char *source = match_domain("FENCE_SOURCE", domain),
                             *target = match_domain("FENCE_TARGET", domain),
                             *node = match_domain("FENCE_TARGET", word),
                             *host = text_format("FENCE_HOST=%s", word);
-        return history_select(h, (const char *const[]){ ACTIONS, source, "+", ACTIONS, target, "+", ACTIONS,
-                                         node, "+", host, NULL });
-#undef HOST_EVENTS
-#undef ACTIONS
+        return history_select(h, (const char *const[]){ HISTORY_ACTIONS, source, "+", HISTORY_ACTIONS,
+                                         target, "+", HISTORY_ACTIONS, node, "+", host, NULL });
 }
 
 static void listing_done(Listing *l) {
-        table_done(&l->rows.table);
+        history_rows_done(&l->rows);
         json_object_put(l->document);
-        history_merge_free(l->merge);
+        history_merge_free(l->for_rows);
+        history_merge_free(l->for_records);
         history_free(l->journal);
+}
+
+static void add_journal(Listing *l, const char *host) {
+        history_merge_add_journal(l->for_rows, host, l->journal);
+        history_merge_add_journal(l->for_records, host, l->journal);
 }
 
 static void take_answer(const HostAnswer *answer, void *userdata) {
         Listing *l = userdata;
 
         if (answer->is_local)
-                history_merge_add_journal(l->merge, answer->host, l->journal);
+                add_journal(l, answer->host);
         else if (answer->document) {
-                history_merge_add_document(l->merge, answer->host, answer->document);
+                history_merge_add_document(l->for_rows, answer->host, answer->document);
+                history_merge_add_document(l->for_records, answer->host, answer->document);
                 l->is_truncated = l->is_truncated || json_object_get_boolean(json_object_object_get(
                                                              answer->document, "truncated"));
         } else {
@@ -146,9 +148,14 @@ static void take_answer(const HostAnswer *answer, void *userdata) {
         }
 }
 
+/* As another host asks. It makes its own rows, so the JSON then has none. */
+static bool is_bulk(const Arguments *a) {
+        return a->limit == 0 || a->limit >= RECORDS_FOR_ROWS;
+}
+
 /* Returns NULL or an error message. */
 static char *ask_all_hosts(Listing *l, const Arguments *a) {
-        unsigned n = a->json || a->limit == 0 || a->limit > RECORDS_FOR_ROWS ? a->limit : RECORDS_FOR_ROWS;
+        unsigned n = is_bulk(a) ? a->limit : RECORDS_FOR_ROWS;
         _cleanup_free_ char *since = text_format("--since=@%lld", (long long) a->since),
                             *limit = text_format("--limit=%u", n);
 
@@ -157,48 +164,100 @@ static char *ask_all_hosts(Listing *l, const Arguments *a) {
                 take_answer, l);
 }
 
-static int list_records(Listing *l, const Arguments *a) {
-        WAITING_FOR(0, "the journal");
+static int put_records(const Listing *l, const Arguments *a) {
         uint64_t since_usec = (uint64_t) a->since * USEC_PER_SEC;
+        bool is_truncated = l->is_truncated;
         const char *recorder = NULL;
         HistoryRecord record;
         size_t n = 0;
         int r;
 
-        if (!a->json)
-                return history_make_rows(l->merge, since_usec, a->limit, a->all_hosts, &l->rows);
-        while ((r = history_merge_previous(l->merge, &record, &recorder)) > 0 && record.usec >= since_usec) {
+        while ((r = history_merge_previous(l->for_records, &record, &recorder)) > 0 &&
+                record.usec >= since_usec) {
                 if (a->limit > 0 && n++ == a->limit) {
-                        l->is_truncated = true;
+                        is_truncated = true;
                         break;
                 }
                 history_record_put(l->document, &record, recorder);
         }
+        put_bool(l->document, "truncated", is_truncated);
         return r;
 }
 
-static void print_text(const Listing *l, const Arguments *a) {
-        json_object *unanswered = json_object_object_get(l->document, "unanswered");
-        bool is_empty = l->rows.table.n_cells == l->rows.table.n_columns;
+static int list_records(Listing *l, const Arguments *a, const char *domain) {
+        WAITING_FOR(0, "the journal");
+        int r = a->json ? put_records(l, a) : 0;
 
-        if (is_empty)
-                output_prose("No such off, on or reboot request is in %s.",
-                        a->all_hosts ? "the journals of the hosts" : "this host's journal");
-        else
-                table_print(&l->rows.table);
-        if (is_empty && a->domain && access(GROUP_FILES_DIR, R_OK) < 0 && errno == EACCES)
-                output_prose("If %s is a node, give its domain, or run this command as root.", a->domain);
+        if (r < 0 || (a->json && is_bulk(a)))
+                return r;
+        r = select_records(l->journal, domain, a->domain);
+        if (r < 0)
+                return r;
+        return history_make_rows(
+                l->for_rows, (uint64_t) a->since * USEC_PER_SEC, a->limit, a->all_hosts, &l->rows);
+}
+
+static bool has_rows(const Listing *l) {
+        return l->rows.table.n_cells > l->rows.table.n_columns;
+}
+
+/* Frees the text. */
+static void put_note(json_object *notes, const char *label, char *text) {
+        json_object *note = put_object(notes, NULL);
+
+        put_string(note, "label", label);
+        put_string(note, "text", text);
+        free(text);
+}
+
+/* The lines below the rows. */
+static void put_notes(json_object *notes, const Listing *l, const Arguments *a) {
+        json_object *unanswered = json_object_object_get(l->document, "unanswered");
+
+        if (!has_rows(l))
+                put_note(notes, "",
+                        text_format("No such off, on or reboot request is in %s.",
+                                a->all_hosts ? "the journals of the hosts" : "this host's journal"));
+        if (!has_rows(l) && a->domain && access(GROUP_FILES_DIR, R_OK) < 0 && errno == EACCES)
+                put_note(notes, "",
+                        text_format("If %s is a node, give its domain, or run this command as root.",
+                                a->domain));
         if (l->rows.omits_advice)
-                output_prose("The advice in the reasons is not shown; use --json for the whole records.");
+                put_note(notes, "",
+                        text_format(
+                                "The advice in the reasons is not shown; use --json for the whole records."));
         if (l->is_truncated || l->rows.is_truncated)
-                output_prose("Older requests are not shown; use --limit 0 for all.");
+                put_note(notes, "", text_format("Older requests are not shown; use --limit 0 for all."));
         for (size_t i = 0; i < array_length(unanswered); i++) {
                 json_object *entry = json_object_array_get_idx(unanswered, i);
 
-                output_labelled(COLOUR_YELLOW,
-                        "Warning:", " %s did not answer, so its records are missing: %s",
-                        get_string(entry, "host"), get_string(entry, "reason"));
+                put_note(notes, "Warning: ",
+                        text_format("%s did not answer, so its records are missing: %s",
+                                get_string(entry, "host"), get_string(entry, "reason")));
         }
+}
+
+static void print_text(const Listing *l, const Arguments *a) {
+        json_object *notes = put_array(l->document, "notes");
+
+        if (has_rows(l))
+                table_print(&l->rows.table);
+        put_notes(notes, l, a);
+        for (size_t i = 0; i < array_length(notes); i++) {
+                json_object *note = json_object_array_get_idx(notes, i);
+                const char *label = get_string(note, "label");
+
+                output_labelled(*label ? COLOUR_YELLOW : COLOUR_NONE, label, "%s", get_string(note, "text"));
+        }
+}
+
+static void put_screen(const Listing *l, const Arguments *a) {
+        json_object *screen = put_object(l->document, "screen"), *failed = put_array(screen, "failed");
+
+        put_table(screen, "rows", has_rows(l) ? &l->rows.table : &(Table){});
+        for (size_t i = 0; i + 1 < l->rows.table.n_cells / l->rows.table.n_columns; i++)
+                put_bool(failed, NULL, l->rows.failed[i]);
+        put_notes(put_array(screen, "notes"), l, a);
 }
 
 static int report_journal_error(const Arguments *a, int error) {
@@ -207,7 +266,9 @@ static int report_journal_error(const Arguments *a, int error) {
 }
 
 int verb_history(int argc, char *argv[]) {
-        _cleanup_(listing_done) Listing l = { .document = output_document(), .merge = history_merge_new() };
+        _cleanup_(listing_done) Listing l = { .document = output_document(),
+                .for_rows = history_merge_new(),
+                .for_records = history_merge_new() };
         _cleanup_free_ char *domain = NULL, *error = NULL;
         Arguments a = { .limit = LIMIT_DEFAULT };
 
@@ -232,13 +293,14 @@ int verb_history(int argc, char *argv[]) {
                 (void) put_array(l.document, record_array_names[kind]);
         (void) put_array(l.document, "unanswered");
         if (!a.all_hosts)
-                history_merge_add_journal(l.merge, NULL, l.journal);
+                add_journal(&l, NULL);
         else if ((error = ask_all_hosts(&l, &a)))
                 return output_error(a.json, "failed", "%s", error);
-        r = list_records(&l, &a);
+        r = list_records(&l, &a, domain);
         if (r < 0)
                 return report_journal_error(&a, r);
-        put_bool(l.document, "truncated", l.is_truncated);
+        if (a.json && !is_bulk(&a))
+                put_screen(&l, &a);
         if (a.json)
                 output_print(TAKE(l.document, NULL));
         else

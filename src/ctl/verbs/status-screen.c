@@ -3,6 +3,7 @@
 #include "verbs/status-screen.h"
 #include "health/host-views.h"
 #include "health/rules/incident.h"
+#include "journal/history-news.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -29,6 +30,12 @@ static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
         return buffer;
 }
 
+static uint64_t time_of_last_fence(const ExecutorFacts *e, const HealthMember *member, uint64_t usec) {
+        for (size_t i = 0; i < e->n_verdicts; i++)
+                usec = history_news_fenced(e->verdicts[i].document, member->uuid, usec);
+        return usec;
+}
+
 static Table make_members(const Health *h, const MemberHistory *history, bool is_incident) {
         static const char
                 *const heading[] = { "GROUP", "GUEST", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
@@ -41,6 +48,8 @@ static Table make_members(const Health *h, const MemberHistory *history, bool is
         table_add_row(&table, heading);
         for (size_t i = 0; i < h->n_members; i++) {
                 const HealthMember *member = &h->members[i];
+                uint64_t fenced_usec =
+                        time_of_last_fence(&h->facts->executor, member, history[i].fenced_usec);
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
                 table_add_row(&table,
@@ -48,8 +57,8 @@ static Table make_members(const Health *h, const MemberHistory *history, bool is
                                 member->verdict.state == MEMBER_ABSENT ? "not here"
                                                                        : health_member_state(member),
                                 ago(is_incident ? 0 : history[i].asked_usec, asked),
-                                ago(history[i].fenced_usec, fenced), or_null(member->node),
-                                or_null(member->host), ago(is_incident ? 0 : history[i].proven_usec, proven),
+                                ago(fenced_usec, fenced), or_null(member->node), or_null(member->host),
+                                ago(is_incident ? 0 : history[i].proven_usec, proven),
                                 health_member_is_elsewhere(member) ? "elsewhere"
                                                                    : answers[member->verdict.fenceable] });
         }
@@ -161,9 +170,21 @@ static Problems order_problems(const Problems *all) {
         return shown;
 }
 
+static Severity judge_screen(const Health *h, const Problem *incident) {
+        bool is_blocked = false, is_partial = false;
+
+        for (size_t i = 0; i < h->problems.n; i++) {
+                is_blocked = is_blocked || h->problems.list[i]->kind == PROBLEM_FENCE_WAITING;
+                is_partial = is_partial || h->problems.list[i]->kind == PROBLEM_HOST_NOT_CHECKED;
+        }
+        if (!h->ready || is_blocked)
+                return SEVERITY_FAIL;
+        return !h->fully_ready || incident || is_partial ? SEVERITY_WARN : SEVERITY_OK;
+}
+
 Screen screen_compose(const Health *h, const MemberHistory *history) {
         const Problem *incident = incident_find(&h->problems);
-        Screen s = {};
+        Screen s = { .severity = judge_screen(h, incident) };
 
         add_line(&s, LINE_VERDICT, text_format("%s", h->summary), NULL);
         /* This host hears no other, so its tables would be wrong. doctor and the JSON have the rest. */
@@ -220,16 +241,6 @@ void screen_print(const Screen *s) {
                 problem_print(s->problems.list[i], &s->problems);
 }
 
-static void put_table(json_object *parent, const char *key, const Table *t) {
-        json_object *rows = put_array(parent, key), *row = NULL;
-
-        for (size_t i = 0; i < t->n_cells; i++) {
-                if (i % t->n_columns == 0)
-                        row = put_array(rows, NULL);
-                put_string(row, NULL, t->cells[i]);
-        }
-}
-
 void screen_put(json_object *document, const Screen *s) {
         json_object *screen = put_object(document, "screen"), *lines = put_array(screen, "lines");
 
@@ -243,4 +254,7 @@ void screen_put(json_object *document, const Screen *s) {
         }
         put_table(screen, "members", &s->members);
         put_table(screen, "hosts", &s->hosts);
+        problems_put_shown(screen, &s->problems);
+        put_string(screen, "severity", severity_name(s->severity));
+        put_clock(screen, "time");
 }

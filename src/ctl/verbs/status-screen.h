@@ -22,6 +22,7 @@ typedef struct ScreenLine {
 } ScreenLine;
 
 typedef struct Screen {
+        Severity severity; /* of the whole */
         ScreenLine *lines;
         size_t n_lines;
         Table members, hosts; /* without cells if they do not apply */

@@ -5,6 +5,8 @@
 #include "basic/log.h"
 #include "health/health.h"
 #include "health/host-views.h"
+#include "health/sources/gathering.h"
+#include "journal/history-news.h"
 #include "verbs.h"
 #include "verbs/status-screen.h"
 
@@ -54,6 +56,15 @@ static void put_maintenance(json_object *document, const HostFacts *f) {
         put_bool(object, "acknowledged", m->stage == MAINTENANCE_ACKNOWLEDGED);
 }
 
+static uint64_t time_of_newest_record(const Health *h) {
+        const ExecutorFacts *e = &h->facts->executor;
+        uint64_t usec = history_time_of_newest(gathering_history(h->gathering));
+
+        for (size_t i = 0; i < e->n_verdicts; i++)
+                usec = history_news_newest(e->verdicts[i].document, usec);
+        return usec;
+}
+
 static void print_json(const Health *h, const MemberHistory *history, const Screen *screen) {
         json_object *document = output_document(), *members = NULL;
 
@@ -81,6 +92,7 @@ static void print_json(const Health *h, const MemberHistory *history, const Scre
                 }
                 put_member(put_object(members, NULL), &h->members[i], &history[i]);
         }
+        put_number(document, "newest_record_usec", (int64_t) time_of_newest_record(h));
         screen_put(document, screen);
         output_print(document);
 }

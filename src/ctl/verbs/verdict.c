@@ -5,7 +5,9 @@
 #include "basic/log.h"
 #include "health/health.h"
 #include "health/rules/site.h"
+#include "health/sources/gathering.h"
 #include "ipc/verdict-protocol.h"
+#include "journal/history-news.h"
 #include "verbs.h"
 
 /* The scripts that call it look for one problem, also just after a restart of the services. A check that ends early would hide that. */
@@ -38,6 +40,9 @@ int verb_serve_verdict(int argc, char *argv[]) {
         if (r < 0)
                 return health_report_error(r, false);
         json_object *verdict = health_own_verdict(&h);
+        history_news_put(verdict, gathering_history(h.gathering));
+        if (strlen(health_verdict_text(verdict)) > VERDICT_TEXT_MAX)
+                json_object_object_del(verdict, HISTORY_NEWS_FIELD);
         COPY_STRING(reply.text, health_verdict_text(verdict));
         json_object_put(verdict);
         /* The executor may have been restarted meanwhile. */

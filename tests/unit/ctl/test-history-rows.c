@@ -30,7 +30,7 @@ static void set_up(void) {
 
 static void tear_down(void) {
         json_object_put(document);
-        table_done(&rows.table);
+        history_rows_done(&rows);
 }
 
 TestSuite(history_rows, .init = set_up, .fini = tear_down);
@@ -48,7 +48,7 @@ static void add(unsigned sec, HistoryRecord r) {
 static void make_rows(unsigned limit) {
         _cleanup_(history_merge_freep) HistoryMerge *m = history_merge_new();
 
-        table_done(&rows.table);
+        history_rows_done(&rows);
         history_merge_add_document(m, "kvm1", document);
         cr_assert_eq(history_make_rows(m, 0, limit, true, &rows), 0);
 }
@@ -70,6 +70,7 @@ Test(history_rows, the_warning_of_an_earlier_release_does_not_hide_its_fence) {
         cr_assert_eq(rows.table.n_cells, 2 * rows.table.n_columns);
         const char *result = rows.table.cells[rows.table.n_cells - 1];
         cr_expect(starts_with(result, "rebooted") && strstr(result, "wrong-node"), "%s", result);
+        cr_expect_not(rows.failed[0]);
 }
 
 Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view) {
@@ -82,6 +83,7 @@ Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view)
         expect_results(50, "unreachable (900 times since 00:01:42): " SILENT
                            "|unreachable (900 times since 00:01:41): " SILENT "|unresponsive");
         cr_expect(rows.omits_advice && !rows.is_truncated);
+        cr_expect(rows.failed[0] && rows.failed[1] && rows.failed[2]);
         make_rows(2);
         cr_expect(rows.is_truncated && rows.table.n_cells == 3 * rows.table.n_columns);
 }

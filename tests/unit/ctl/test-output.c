@@ -262,3 +262,40 @@ Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
         cr_expect_eq(problems_count(&all, SEVERITY_FAIL), 1);
         cr_expect_eq(problems_count(&all, SEVERITY_WARN), 0);
 }
+
+Test(output, a_command_in_prose_ends_with_its_sentence) {
+        static const struct {
+                const char *text, *command;
+        } table[] = {
+                { "wait: it is rerun", NULL },
+                { "Run: a && b", "a && b" },
+                { "copy it: fence-virtctl key new web", "fence-virtctl key new web" },
+                { "if it is off, run: virsh start web. If not, run: true", "virsh start web" },
+                { "run: virsh start 'a. B'\\''. C' \"d. E\". Then wait",
+                        "virsh start 'a. B'\\''. C' \"d. E\"" },
+                { "run: fence-virtctl host kvm2. confirm-off", "fence-virtctl host kvm2. confirm-off" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                size_t n = 0;
+                const char *found = text_find_command(table[i].text, &n);
+                _cleanup_free_ char *command = strndup(found ?: "", n);
+
+                cr_expect_str_eq(command, table[i].command ?: "");
+        }
+}
+
+Test(output, a_shown_cure_has_each_command_apart) {
+        _cleanup_(problems_done) Problems all = {};
+        Problem *p = problem_add(&all, PROBLEM_COROSYNC_STOPPED, "corosync", "host", "kvm1");
+        json_object *screen = output_document();
+
+        free(TAKE(p->cure, strdup("run: a. Otherwise run: b. Then start it")));
+        problems_put_shown(screen, &all);
+        json_object *shown = json_object_array_get_idx(json_object_object_get(screen, "problems"), 0);
+        cr_expect_str_eq(json_object_to_json_string_ext(
+                                 json_object_object_get(shown, "cure"), JSON_C_TO_STRING_PLAIN),
+                "[{\"text\":\"run:\",\"command\":\"a\"},{\"text\":\"Otherwise run:\",\"command\":\"b\"},"
+                "{\"text\":\"Then start it\",\"command\":null},{\"text\":\"\",\"command\":\"systemctl start corosync\"}]");
+        json_object_put(screen);
+}
