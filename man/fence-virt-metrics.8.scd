@@ -105,12 +105,14 @@ its own, or its targets a label _site_. The targets may have further labels, suc
 _group_ or _host_. An alert that combines hosts does not have these further labels.
 
 *FenceVirtFenceFailed* (critical)
-	For two minutes, a fence has been waiting, or has failed. A failure is resolved once any host has fenced its target or its
+	For 90 seconds, a fence has been waiting, or has failed. There is one alert for each target, whichever nodes ask. If Prometheus scrapes
+	and evaluates every 15 seconds, it fires within about three minutes. A failure is resolved once any host has fenced its target or its
 	requester. Otherwise it counts for 20 minutes, since even a Pacemaker that has given up tries again at its _cluster-recheck-interval_,
 	by default after 15. In case that is longer, ten failures count until the first of them is an hour old.
 
 *FenceVirtMemberNotFenceable*, *FenceVirtNotReady* (critical)
-	For three minutes, a member could not be fenced, or the host was not ready for another reason.
+	For three minutes, a member could not be fenced, or the host was not ready for another reason. A member that has
+	*FenceVirtFenceFailed* gets no second alert.
 
 *FenceVirtNoHostInService* (critical)
 	For three minutes, every host that Prometheus reaches has been in maintenance.

@@ -11,37 +11,44 @@ groups:
       #
       # Pacemaker repeats a failed fence at once. After stonith-max-attempts failures, by default ten, it tries again only at the next
       # cluster-recheck-interval, by default 15 minutes. That may be longer, so ten failures count for as long as a host reports them.
+      #
+      # The nodes of a cluster take turns to ask, so the alert has no requester. Its delay needs two runs of the metrics.
       - alert: FenceVirtFenceFailed
         expr: >-
-          max by (job, site, domain, requester) (fence_virt_fence_waiting_seconds) > 30
-          or (
-            (
-              time() - max by (job, site, domain, requester) (fence_virt_fence_failed_timestamp_seconds) < 1200
-              or max by (job, site, domain, requester) (fence_virt_fence_failures) >= 10
-            )
-            unless on (job, site, domain) (
-              max by (job, site, domain) (max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]))
-              >= max by (job, site, domain) (fence_virt_fence_failed_timestamp_seconds)
-            )
-            unless on (job, site, domain, requester) (
-              max by (job, site, domain, requester, requester_domain) (fence_virt_fence_failed_request_timestamp_seconds)
-              <= on (job, site, requester_domain) group_left ()
-              max by (job, site, requester_domain) (
-                label_replace(max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]), "requester_domain", "$1", "domain", "(.*)")
+          max by (job, site, domain) (
+            fence_virt_fence_waiting_seconds > 30
+            or (
+              (
+                time() - max by (job, site, domain, requester) (fence_virt_fence_failed_timestamp_seconds) < 1200
+                or max by (job, site, domain, requester) (fence_virt_fence_failures) >= 10
+              )
+              unless on (job, site, domain) (
+                max by (job, site, domain) (max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]))
+                >= max by (job, site, domain) (fence_virt_fence_failed_timestamp_seconds)
+              )
+              unless on (job, site, domain, requester) (
+                max by (job, site, domain, requester, requester_domain) (fence_virt_fence_failed_request_timestamp_seconds)
+                <= on (job, site, requester_domain) group_left ()
+                max by (job, site, requester_domain) (
+                  label_replace(max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]), "requester_domain", "$1", "domain", "(.*)")
+                )
               )
             )
           )
-        for: 2m
+        for: 90s
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.requester }} cannot fence {{ $labels.domain }}"
+          summary: "The cluster of {{ $labels.domain }} cannot fence it"
           description: "The fence has failed or is waiting, so the cluster moves no resources of that node. Run fence-virtctl on a host."
           runbook: "runbook.md#a-fence-fails-or-waits"
 
       # The empty group is that of Default=allow, which also covers domains that no cluster fences.
       - alert: FenceVirtMemberNotFenceable
-        expr: fence_virt_member_fenceable{group!=""} == 0 unless on (job, site, instance) fence_virt_maintenance == 1
+        expr: >-
+          fence_virt_member_fenceable{group!=""} == 0
+          unless on (job, site, instance) fence_virt_maintenance == 1
+          unless on (job, site, domain) ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing"}
         for: 3m
         labels:
           severity: critical

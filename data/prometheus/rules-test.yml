@@ -152,7 +152,7 @@ tests:
     promql_expr_test:
       - expr: ALERTS
         eval_time: 3m
-        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",requester="web1",severity="critical"}', value: 1}]
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",severity="critical"}', value: 1}]
       - expr: ALERTS
         eval_time: 6m
         exp_samples: [{labels: 'ALERTS{alertname="FenceVirtGuestFenced",alertstate="firing",domain="web2",requester="web3",severity="notice"}', value: 1}]
@@ -166,7 +166,21 @@ tests:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m, exp_samples: []}
       - expr: ALERTS
         eval_time: 3m
-        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",requester="web1",severity="critical"}', value: 1}]
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",severity="critical"}', value: 1}]
+
+  - name: requesters that take turns raise one alert, which stands for that of the member too
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{instance="kvm1",domain="web3",requester="web1"}', values: 0 stale 120 stale 240 stale 360}
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{instance="kvm1",domain="web3",requester="web2"}', values: _ 60 stale 180 stale 300 stale}
+      - {series: 'fence_virt_member_fenceable{instance="kvm1",group="web",domain="web3"}', values: 0+0x6}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 2m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web3",severity="critical"}', value: 1}]
+      - expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])'
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web3",severity="critical"}', value: 5}]
 
   - name: a group is silent only if no host is asked, and a member runs
     interval: 1m
