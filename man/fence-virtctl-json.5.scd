@@ -370,7 +370,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	this host is cut off from all others; _connect --remove_ has removed it
 
 *corosync-stopped*, *corosync-not-enabled*, *socket-not-enabled*
-	corosync is stopped, as in maintenance, or hangs; corosync will not start at boot; the socket of a transport will not start at boot
+	corosync is stopped, as in maintenance, fails to start, or hangs; corosync will not start at boot; the socket of a transport will not start at boot
 
 *own-address-missing*
 	this host lacks its address in corosync.conf

@@ -49,7 +49,7 @@ _$NO\_COLOR_ is set.
 
 	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
 	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
-	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
+	but not reloaded. It names a peer in maintenance as _out of service_. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
 	root does the verdict include the channels, the network and the trials of this host.
 
 	The _trials_ observe what a fence needs. The status starts the listeners and the services for callbacks and power devices, unless they

@@ -433,6 +433,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         /* This host in its cluster */
         [PROBLEM_COROSYNC_STOPPED] = { "corosync-stopped", FAIL, "corosync is not running on {host}", "it carries the messages between the hosts",
                 .commands = UNMASK_AND_START },
+        [PROBLEM_COROSYNC_STOPPED_FAILED] = { "corosync-stopped/failed", FAIL, .cause = "it has failed, or has not finished starting",
+                .cure = "remove the cause that \"journalctl -b -t corosync\" shows", .commands = UNMASK_AND_START },
         [PROBLEM_COROSYNC_STOPPED_MAINTENANCE] = { "corosync-stopped/maintenance", FAIL, "{host} is in maintenance{details}",
                 "corosync was stopped, so this host cannot reach the others, and holds back its guests",
                 "for the state of the guests, run fence-virtctl on {peers}. When the work is done, return this host to service",

@@ -373,6 +373,12 @@ FINDS(the_host_is_in_maintenance, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "
         f->executor.maintenance = (Maintenance){ MAINTENANCE_ACKNOWLEDGED, NOW, "alice" }; f->executor.maintenance_since_text = "noon")
 FINDS(no_peer_knows_of_the_maintenance, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "no other host has acknowledged",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC); f->executor.maintenance.stage = MAINTENANCE_ANNOUNCED)
+FINDS(a_corosync_that_keeps_failing_ends_the_maintenance, PROBLEM_COROSYNC_STOPPED_FAILED, FAILS, "journalctl -b -t corosync",
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->executor.maintenance = (Maintenance){ MAINTENANCE_ACKNOWLEDGED, NOW - 1 };
+        *unit(UNIT_COROSYNC) = (UnitState){ UNIT_LOADED, UNIT_ACTIVATING, .tried_usec = NOW })
+FINDS(a_corosync_that_has_failed_to_stop_does_not, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "kvm1 is in maintenance",
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->executor.maintenance = (Maintenance){ MAINTENANCE_ACKNOWLEDGED, NOW };
+        *unit(UNIT_COROSYNC) = (UnitState){ UNIT_LOADED, UNIT_FAILED, .tried_usec = NOW - 1 })
 FINDS(a_closed_gate_and_a_stopped_corosync_are_no_maintenance, PROBLEM_COROSYNC_STOPPED, FAILS, "start corosync",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC); unit(UNIT_COROSYNC)->active_since_usec = 1; f->executor.gate = START_GATE_CLOSED)
 FINDS(pacemaker_fences_a_lost_peer, PROBLEM_PEER_UNREACHABLE_PACEMAKER, FAILS, "wait for the Pacemaker",

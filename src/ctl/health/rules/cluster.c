@@ -16,8 +16,10 @@ static void check_changed_file(const ChangedFile *file, bool is_conf, Problems *
 }
 
 static void add_stopped_corosync(const HostFacts *f, Problems *out) {
-        Problem *p = problem_add(out, PROBLEM_COROSYNC_STOPPED, COROSYNC_UNIT, "host", f->executor.host,
-                "masked", facts_if_masked(f, UNIT_COROSYNC));
+        bool is_stopped = facts_unit(f, UNIT_COROSYNC)->activity == UNIT_INACTIVE;
+        Problem *p = problem_add(out,
+                is_stopped ? PROBLEM_COROSYNC_STOPPED : PROBLEM_COROSYNC_STOPPED_FAILED, COROSYNC_UNIT,
+                "host", f->executor.host, "masked", facts_if_masked(f, UNIT_COROSYNC));
 
         if (executor_count_hosts_lost(&f->executor) == 0 && f->executor.gate != START_GATE_CLOSED)
                 problem_set_warning(p, LIMIT_NONE);

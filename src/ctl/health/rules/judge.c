@@ -123,7 +123,11 @@ static char *count_guests(const Health *h) {
                 return text_format("%s here; %zu more %s not defined on this host", count, n_elsewhere,
                         n_elsewhere == 1 ? "is" : "are");
         if (n_hosts > 1)
-                return text_format("%s on %zu hosts", count, n_hosts);
+                free(TAKE(count, text_format("%s on %zu hosts", count, n_hosts)));
+        /* Only that host knows whether somebody works on it, or it has failed to return from a reboot. */
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                if (host->state == PEER_MAINTENANCE)
+                        free(TAKE(count, text_format("%s; %s is out of service", count, host->name)));
         return TAKE(count, NULL);
 }
 

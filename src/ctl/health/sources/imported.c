@@ -54,7 +54,8 @@ static bool key_bytes_equal(const KeyBytes *a, const KeyBytes *b) {
 
 /* An older file differs if a drop-in takes the credential from another place, which a restart would not change. */
 static bool is_newer_than_executor(sd_bus *bus, const char *path) {
-        time_t started = (time_t) (unit_query_active_since(bus, EXECUTOR_UNIT) / USEC_PER_SEC);
+        time_t started =
+                (time_t) (unit_query_time(bus, EXECUTOR_UNIT, "ActiveEnterTimestamp") / USEC_PER_SEC);
         struct stat file, entry;
 
         if (stat(path, &file) < 0 || lstat(path, &entry) < 0)

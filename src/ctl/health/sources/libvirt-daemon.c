@@ -25,7 +25,7 @@ static UnitState query_unit(sd_bus *bus, const char *daemon, const char *suffix)
         UnitState unit = unit_query_state(bus, name);
 
         unit.is_enabled = unit_query_is_enabled(bus, name);
-        unit.active_since_usec = unit_query_active_since(bus, name);
+        unit.active_since_usec = unit_query_time(bus, name, "ActiveEnterTimestamp");
         return unit;
 }
 

@@ -110,9 +110,9 @@ char *unit_query_awaited(sd_bus *bus, const char *unit) {
         return awaited;
 }
 
-uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
+uint64_t unit_query_time(sd_bus *bus, const char *unit, const char *property) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "ActiveEnterTimestamp", "t");
+                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", property, "t");
         uint64_t usec = 0;
 
         if (reply)

@@ -28,7 +28,7 @@ bool unit_query_has_job(sd_bus *bus, const char *unit);
 /* For a unit whose start is queued: the one whose job it waits for, also through other queued jobs, or NULL. The caller frees it. */
 char *unit_query_awaited(sd_bus *bus, const char *unit);
 /* These are the fields of UnitState. */
-uint64_t unit_query_active_since(sd_bus *bus, const char *unit);
+uint64_t unit_query_time(sd_bus *bus, const char *unit, const char *property);
 int unit_query_error(sd_bus *bus, const char *service);
 /* What the socket listens on, for unit_next_address(). NULL if systemd does not answer. */
 sd_bus_message *unit_query_addresses(sd_bus *bus, const char *socket);

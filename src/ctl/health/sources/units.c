@@ -48,14 +48,14 @@ static void read_service(Gathering *g, UnitId id) {
         UnitState *unit = load_unit(g, id);
 
         unit->error = unit_query_error(g->bus, unit_names[id]);
-        unit->active_since_usec = unit_query_active_since(g->bus, unit_names[id]);
+        unit->active_since_usec = unit_query_time(g->bus, unit_names[id], "ActiveEnterTimestamp");
 }
 
 static void read_corosync(Gathering *g) {
         UnitState *unit = load_unit(g, UNIT_COROSYNC);
 
         unit->is_enabled = unit_query_is_enabled(g->bus, COROSYNC_UNIT);
-        unit->active_since_usec = unit_query_active_since(g->bus, COROSYNC_UNIT);
+        unit->active_since_usec = unit_query_time(g->bus, COROSYNC_UNIT, "ActiveEnterTimestamp");
 }
 
 static ProgramState examine_program(const char *program) {
@@ -97,6 +97,9 @@ static void read_causes_of_findings(Gathering *g) {
                 read_helper(g);
         if (e->backend == BACKEND_AMQP && executor_find_finding(e, PROBLEM_PEER_UNREACHABLE, NULL))
                 read_service(g, UNIT_AMQP_SERVICE);
+        if (e->maintenance.stage != MAINTENANCE_NONE)
+                load_unit(g, UNIT_COROSYNC)->tried_usec =
+                        unit_query_time(g->bus, COROSYNC_UNIT, "InactiveExitTimestamp");
 }
 
 void gather_units(Gathering *g) {
