@@ -62,6 +62,14 @@ never count. These can succeed while the host runs or can resume, so list them o
 - _fence_rhevm_, which reports an unknown power state as off.
 - _external/drac5_, _external/ibmrsa_, _external/ipmi_ and _external/rackpdu_, which do not read the power state back.
 
+A level that cuts no power keeps every fence of its node from counting, also one by a later level. In two cases, list its agent in
+_PowerAgents=_ instead of adding a power agent to that level:
+
+- _fence_kdump_ succeeds when the host reports that its kernel has crashed, which has also stopped its guests. That UDP message is not
+  authenticated. Whoever can send it from the host's address during a fence makes running guests count as off.
+- The device always fails, as one that only delays the next level or sends a notification. Should any device with that agent ever
+  succeed, running guests count as off.
+
 _fence_redfish_ reads only the system's _PowerState_, which OpenBMC can report as "Off" for a running host after the BMC has rebooted. Give Pacemaker
 _fence_ipmilan_ for such a BMC.
 

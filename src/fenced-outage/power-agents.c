@@ -133,6 +133,11 @@ static void reject_device(
                 (void) snprintf(ret, REJECTION_SIZE,
                         "device %.64s reboots without waiting for the power to go; set method=onoff on it",
                         id);
+        else if (agent->kind == AGENT_CRASH_WITNESS)
+                (void) snprintf(ret, REJECTION_SIZE,
+                        "device %.32s uses %.16s, which takes an unauthenticated message as proof of a crash; "
+                        "if no guest or stranger can send one, add it to PowerAgents=",
+                        id, device->agent);
         else if (!could_cut_power(device))
                 (void) snprintf(ret, REJECTION_SIZE,
                         "device %.48s uses %.32s, which %s; put it in a fencing level with a power device",
@@ -149,7 +154,7 @@ static void reject_device(
                         device->agent, agent->flaw);
         else
                 (void) snprintf(ret, REJECTION_SIZE,
-                        "device %.48s uses %.48s, which is not a known power agent; if it is one, add it to PowerAgents=",
+                        "device %.40s uses %.40s, which is not a known power agent; only if it is one, or always fails, add it to PowerAgents=",
                         id, device->agent);
 }
 
@@ -173,6 +178,12 @@ static bool check_level(
                         has_sbd = true;
                 else if (could_cut_power(&device))
                         reject_device(d, id, &device, rejection);
+                else if (fence_agent_find(device.agent)->kind == AGENT_NO_POWER &&
+                         streq(id, xml_get(level, "devices")))
+                        (void) snprintf(rejection, sizeof(rejection),
+                                "level %.9s has only %.32s, whose success proves nothing; if it always fails, "
+                                "add it to PowerAgents=, and otherwise add a power agent to that level",
+                                xml_get(level, "index"), device.agent);
         }
         if (!has_sbd)
                 memcpy(ret, rejection, sizeof(rejection));

@@ -69,6 +69,7 @@ const char *agent_forbidden_reason(const char *name) {
         case AGENT_FABRIC:
                 return storage;
         case AGENT_WATCHDOG:
+        case AGENT_CRASH_WITNESS:
         case AGENT_NO_POWER:
                 return no_proof;
         default:

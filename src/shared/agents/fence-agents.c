@@ -111,13 +111,14 @@ static const FenceAgent agents[] = {
         { "fence_sanbox2", AGENT_FABRIC },
         { "fence_scsi", AGENT_FABRIC },
 
+        { "fence_kdump", AGENT_CRASH_WITNESS },
+
         { "fence_ack_manual", AGENT_NO_POWER },
         { "fence_compute", AGENT_NO_POWER },
         { "fence_crosslink", AGENT_NO_POWER },
         { "fence_dummy", AGENT_NO_POWER },
         { "fence_evacuate", AGENT_NO_POWER },
         { "fence_heuristics_ping", AGENT_NO_POWER },
-        { "fence_kdump", AGENT_NO_POWER },
         { "fence_manual", AGENT_NO_POWER },
 };
 

@@ -18,6 +18,8 @@ typedef enum AgentKind {
         AGENT_WATCHDOG,
         /* Cuts access to storage or the network. The machine keeps running. */
         AGENT_FABRIC,
+        /* Succeeds when it hears that the machine's kernel has crashed, and leaves the power on for the dump. */
+        AGENT_CRASH_WITNESS,
         /* Succeeds without acting on the machine. */
         AGENT_NO_POWER,
 } AgentKind;

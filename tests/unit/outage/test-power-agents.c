@@ -56,6 +56,15 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                 { "uses fence_heuristics_ping", IPMI PING, LEVEL("target='kvm1'", "1", "ping,ipmi") },
                 { "level 2", IPMI PING,
                         LEVEL("target='kvm2'", "1", "ipmi") LEVEL("target='kvm2'", "2", "ping") },
+                { "proof of a crash; if no guest or stranger can send one, add it to PowerAgents=",
+                        IPMI DEVICE("dump", "fence_kdump", ""),
+                        LEVEL("target='kvm2'", "1", "dump") LEVEL("target='kvm2'", "2", "ipmi") },
+                { "proof of a crash", IPMI DEVICE("dump", "fence_kdump", "") },
+                { "if it always fails, add it to PowerAgents=, and otherwise add a power agent to that level",
+                        IPMI DEVICE("x", "fence_dummy", OPTION("type", "fail")),
+                        LEVEL("target='kvm2'", "1", "x") LEVEL("target='kvm2'", "2", "ipmi") },
+                { "or always fails, add it to PowerAgents=", IPMI DEVICE("x", "fence_notify", ""),
+                        LEVEL("target='kvm2'", "1", "x") LEVEL("target='kvm2'", "2", "ipmi") },
                 { "level 1", IPMI, LEVEL("target='kvm2'", "1", "missing") },
                 { "set method=onoff", DEVICE("x", "fence_ipmilan", OPTION("method", "cycle")) },
                 { "set method=onoff", DEVICE("x", "fence_ipmilan", OPTION("method", "\"Cycle\"")) },
@@ -98,6 +107,23 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                         "kvm2", rejection);
                 cr_expect(rows[i].rejection ? strstr(rejection, rows[i].rejection) != NULL : !rejection[0],
                         "row %zu: %s", i, rejection);
+        }
+}
+
+Test(power_agents, levels_that_cut_no_power_count_once_their_agents_are_listed) {
+        static const char xml[] = "<configuration><resources>" IPMI DEVICE("dump", "fence_kdump", "") DEVICE(
+                "x", "fence_dummy", "") "</resources><fencing-topology>" LEVEL("target='kvm2'", "1", "dump")
+                LEVEL("target='kvm2'", "2", "x")
+                        LEVEL("target='kvm2'", "3", "ipmi") "</fencing-topology></configuration>";
+        static const char *const lists[] = { "fence_kdump\nfence_dummy\n", "fence_kdump\n",
+                "fence_dummy\n" };
+        _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml, strlen(xml));
+        char rejection[REJECTION_SIZE];
+
+        for (size_t i = 0; i < ELEMENTSOF(lists); i++) {
+                (void) power_agents_check(
+                        &(FenceDevices){ xmlDocGetRootElement(cib), NULL, lists[i] }, "kvm2", rejection);
+                cr_expect_eq(!rejection[0], i == 0, "list %zu: %s", i, rejection);
         }
 }
 
