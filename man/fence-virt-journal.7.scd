@@ -171,7 +171,7 @@ level does not affect the audit records.
 At level _debug_, the executor traces each request: it logs each step, and what the request waits for. The workers,
 fenced-change, fenced-manager, fenced-delegate, fenced-power and the other hosts then trace their part of that request too,
 whatever their own level is. These lines have *FENCE_REQUEST_ID*, the identifier of their program, and the priority "debug"
-("notice" for fenced-power, whose unit drops lower ones). Their text is not a stable interface. A trace has no keys or passwords, and these limits:
+("notice" for fenced-change and fenced-power, whose units drop lower ones). Their text is not a stable interface. A trace has no keys or passwords, and these limits:
 
 - It begins once the request has passed the signature check and the rate limits. A refused request has only its audit record.
 - A job that a worker or another host already has when the level is raised is not traced there.

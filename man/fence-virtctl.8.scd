@@ -52,9 +52,10 @@ _$NO\_COLOR_ is set.
 	but not reloaded. It names a peer in maintenance as _out of service_. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
 	root does the verdict include the channels, the network and the trials of this host.
 
-	The _trials_ observe what a fence needs. The status starts the listeners and the services for callbacks and power devices, unless they
+	The _trials_ observe what a fence needs. The status starts the listeners and the service for callbacks, unless they
 	are running, and sends a harmless request through the serial, TCP and multicast listeners to the executor. It starts the services for
 	starts and saved images only if their last run has failed, or if they have not run since the boot or the last *systemctl daemon-reload*.
+	It starts the service for power devices only if its unit cannot be loaded, or its socket is not active.
 	*doctor* always starts them. *metrics*, and a host that answers the status of another, apply that rule to an idle listener too, so
 	their trials add nothing to the journal of an idle host. *host* and *explain* make no trials. A service that is masked,
 	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.

@@ -285,6 +285,7 @@ static void raise_limit(Admin *admin, const ClientLimits *limits) {
 
         if (r == -EWOULDBLOCK)
                 return;
+        (void) signal(SIGALRM, SIG_DFL); /* from now on, a timeout must start fenced-restore-limit */
         admin->limit = (LimitRecord){ .configured = limits->unauth_max, .raised = limits->max };
         COPY_STRING(admin->limit.uri, admin->uri);
         if (r >= 0) {

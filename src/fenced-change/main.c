@@ -12,6 +12,7 @@
 #include "without-libvirt.h"
 #include "writes.h"
 
+#include <signal.h>
 #include <sys/socket.h>
 
 enum { CONNECT_SEC = 60 };
@@ -46,7 +47,7 @@ static bool request_is_valid(const ChangeRequest *request) {
 static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
         if (*connection)
                 return change_refuse(VIR_ERR_INVALID_ARG, "Already connected to libvirt");
-        (void) alarm(CONNECT_SEC); /* SIGALRM terminates us if libvirt hangs */
+        (void) alarm(CONNECT_SEC);
         *connection = connection_open(uri, false);
         (void) alarm(0);
         return *connection ? (ChangeReply){} : change_libvirt_failed();
@@ -164,7 +165,7 @@ static int serve_request(const ChangeRequest *request, virConnectPtr *connection
                 return send_end_of_writes(request);
         ChangeReply reply = execute_request(request, connection);
         if (is_logged(request->kind))
-                log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
+                log_notice("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
                         request->uuid,
                         request->kind == CHANGE_KILL_FOR_REBOOT || request->kind == CHANGE_SIGNAL_FOR_REBOOT
                                 ? " and to keep its definition"
@@ -175,11 +176,18 @@ static int serve_request(const ChangeRequest *request, virConnectPtr *connection
         return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
+/* libvirt hangs, which the executor reports. A failure would leave a failed unit behind for each attempt. */
+static void on_alarm(int number) {
+        _exit(EXIT_SUCCESS);
+}
+
 int main(void) {
         virConnectPtr connection = NULL;
         ChangeRequest request;
 
         log_parse_environment();
+        trace_set_priority(LOG_NOTICE); /* see LogLevelMax= in the unit */
+        (void) signal(SIGALRM, on_alarm);
         if (libvirt_initialize() < 0) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;

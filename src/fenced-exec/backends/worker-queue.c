@@ -46,6 +46,7 @@ struct WorkerSlot {
         Worker *worker;
         QueuedJob *job; /* NULL: idle */
         uint64_t idle_since_usec;
+        bool is_dismissed; /* it has been told to exit, so sending it a job fails */
         LIST_ENTRY(WorkerSlot) entry;
 };
 
@@ -484,6 +485,11 @@ static int on_idle(sd_event_source *source, uint64_t usec, void *userdata) {
         for (; slot; slot = tmp) {
                 tmp = LIST_NEXT(slot, entry);
                 uint64_t end = (slot->job ? now : slot->idle_since_usec) + WORKER_IDLE_USEC;
+                /* libvirt logs an error for a client that is killed. */
+                if (end <= now && !TAKE(slot->is_dismissed, true)) {
+                        worker_hang_up(slot->worker);
+                        end = now + USEC_PER_SEC;
+                }
                 if (end <= now)
                         slot_free(slot);
                 else if (next == 0 || end < next)

@@ -115,7 +115,7 @@ static bool exits_after_flush(const HungQemu *hung, const HungRules *rules) {
 }
 
 static void kill_hung(const HungQemu *hung) {
-        log_info("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) hung->pid,
+        log_notice("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) hung->pid,
                 hung->domain->uuid);
         if (pidfd_send_signal(hung->pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
                 log_warning_errno(errno,
@@ -135,7 +135,7 @@ void hung_qemu_kill_children(const HungQemu *hung) {
         for (size_t i = 0; i < hung->n_children; i++) {
                 if (process_exits_within(hung->children[i], 0))
                         continue;
-                log_info("The emulator of domain %s has left a child process behind, sending SIGKILL",
+                log_notice("The emulator of domain %s has left a child process behind, sending SIGKILL",
                         hung->domain->uuid);
                 if (pidfd_send_signal(hung->children[i], SIGKILL, NULL, 0) < 0 && errno != ESRCH)
                         log_warning_errno(errno, "Cannot send SIGKILL to a process of domain %s: %m",

@@ -175,8 +175,12 @@ void gathering_begin_trials(Gathering *g) {
                 if (!is_started(g, service->name))
                         service_trial_begin(g->connection, &trial->result);
         }
+        /* systemd logs the credentials of each instance. The executor's hourly checks try that service anyway. */
         if (!is_tried(g->trials, POWER_SERVICE_UNIT) && access(POWER_CONF, F_OK) == 0 &&
-                is_active(g, POWER_SOCKET_UNIT))
+                is_active(g, POWER_SOCKET_UNIT) &&
+                (g->facts.trial_extent == TRY_EVERYTHING ||
+                        unit_query_state(g->connection, "fence-virt-power@status.service").load !=
+                                UNIT_LOADED))
                 try_power(g->trials);
 }
 
@@ -287,7 +291,7 @@ static void complete_list(Gathering *g) {
         TrialRun *run = g->trials;
 
         watch_domain_listeners(g);
-        if (has_power_devices(&f->executor) && !is_tried(run, POWER_SERVICE_UNIT))
+        if (has_power_devices(&f->executor) && !is_active(g, POWER_SOCKET_UNIT))
                 try_power(run);
         if (facts_have_transport(f, UNIT_MULTICAST) && !is_tried(run, CALLBACK_SERVICE_UNIT))
                 set_error(add_trial(run, ROLE_CALLBACK, CALLBACK_SERVICE_UNIT,
