@@ -275,6 +275,8 @@ FINDS(a_later_cause_is_a_failure, PROBLEM_MEMBER_STATE_UNKNOWN, FAILS, "fenced: 
 FINDS(a_member_has_left, PROBLEM_MEMBER_STATE_UNKNOWN_MIGRATED_AWAY, FAILS, "migrate it back",
         connect_peer(BACKEND_CLUSTER, PEER_UP); stop(web2); web2->domain.is_unaccounted = true)
 FINDS(a_member_is_transient, PROBLEM_MEMBER_TRANSIENT, LIMITS, "virsh define", refuse_after_crash(web2, MEMBER_CAUSE_TRANSIENT))
+FINDS(a_definition_does_not_last_under_virtualdomain, PROBLEM_MEMBER_TRANSIENT, LIMITS, "with only one host, run the guest without that resource",
+        refuse_after_crash(web2, MEMBER_CAUSE_TRANSIENT))
 FINDS(a_running_member_has_shared_disks, PROBLEM_SHARED_STORAGE_GROUP, LIMITS, "add web --only-host", refuse_after_crash(web2, MEMBER_CAUSE_SHARED_STORAGE))
 FINDS(a_stopped_member_has_shared_disks, PROBLEM_SHARED_STORAGE_GROUP, FAILS, "web2", refuse(web2, MEMBER_CAUSE_SHARED_STORAGE))
 FINDS(a_domain_in_no_group_has_shared_disks, PROBLEM_SHARED_STORAGE, LIMITS, "web2",
@@ -305,7 +307,7 @@ FINDS(a_start_is_held, PROBLEM_START_HELD, LIMITS, "gate cancel web2", hold_star
 FINDS(a_start_was_dropped, PROBLEM_START_DROPPED, LIMITS, "virsh start web2", hold_start(true))
 FINDS(the_start_of_another_domain_sets_no_limit, PROBLEM_START_DROPPED, WARNS, "db1", hold_start(true)->held = (HeldStart){ .uuid = WEB3, .name = "db1" })
 FINDS_NOTHING(a_dropped_guest_runs_again, hold_start(true); web2->answer.state = MEMBER_ON)
-FINDS(a_member_has_stayed_off, PROBLEM_STAYED_OFF, WARNS, "$ virsh start web2", fence_off())
+FINDS(a_member_has_stayed_off, PROBLEM_STAYED_OFF, WARNS, "if it runs on no other host, run: virsh start web2", fence_off())
 FINDS_NOTHING(a_member_was_never_fenced, fence_off()->fenced_usec = 0)
 FINDS_NOTHING(a_member_has_run_since_its_fence, fence_off()->started_usec = NOW - 1)
 FINDS_NOTHING(a_fenced_member_has_a_start, fence_off()->has_start = true)
