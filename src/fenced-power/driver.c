@@ -36,8 +36,8 @@ bool connection_verify(Connection *c, const char *uuid) {
                         s->agent, s->host, s->agent);
         return s->tested == host_device_test_mark(s, c->job->system_uuid, false) ||
                connection_fail(c, DEVICE_FAILURE_IDENTITY,
-                       "The device of %s reports no system UUID, so it counts only after a real test%s. Move the guests off %s, and run: "
-                       "fence-virtctl host %s power --test-by-power-off%s %s OPTION=VALUE...",
+                       "The device of %s reports no system UUID, so it counts only after a real test%s. Move the guests off %s, and type "
+                       "\"fence-virtctl host %s power --test-by-power-off%s %s\" followed by all of its options",
                        s->agent,
                        s->tested ? ", and its options or the host have changed since the last one" : "",
                        s->host, s->host, s->may_power_off ? " --may-power-off" : "", s->agent);

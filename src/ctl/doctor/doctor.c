@@ -165,7 +165,8 @@ int verb_doctor(int argc, char *argv[]) {
         if (r != OPTIONS_PARSED)
                 return r;
         if (n_operands > 0) {
-                log_error("doctor takes no arguments. To check one group, run: fence-virtctl test GROUP");
+                log_error(
+                        "doctor takes no arguments. To check one group, give its name to fence-virtctl test.");
                 return EXIT_USAGE;
         }
         r = doctor_load(&d, NULL);

@@ -567,7 +567,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "remove that cause, then check the device: fence-virtctl host {subject:q} power" },
         [PROBLEM_POWER_DEVICE_DISABLED] = { "power-device-disabled", WARN(NONE), "the power device {agent} of {subject} is disabled{effect}",
                 "{error}",
-                "correct its address or outlet, and set it up again: fence-virtctl host {subject:q} power{options}{test} {agent} OPTION=VALUE..." },
+                "correct its address or outlet, and set it up again with \"fence-virtctl host {subject:q} power{options}{test} {agent}\" followed by all of its options" },
         [PROBLEM_POWER_DEVICE_UNTESTED] = { "power-device-untested", WARN(NONE), "the power device {agent} of {subject} is untested",
                 "it reads the power, but only a real power-off shows that its account may switch, and that it is fast enough",
                 "when {subject} runs no guests: fence-virtctl host {subject:q} power --test-by-power-off {agent}" },
@@ -584,7 +584,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{reason}",
                 "remove that cause. Until then, confirm such a loss on another host, as in: fence-virtctl host {host:q} confirm-off" },
         [PROBLEM_LOSS_NEEDS_PERSON_NO_DEVICE] = { "loss-needs-person/no-device", WARN(NONE),
-                .cure = "enter the address and user of the BMC of {host}{others}; see fenced-power(8). Run: fence-virtctl host {host:q} power --all-hosts --may-power-off fence_ipmilan ip=ADDRESS username=USER lanplus=1" },
+                .cure = "set up the BMC of {host} with \"fence-virtctl host {host:q} power --all-hosts --may-power-off\" followed by its agent and options{others}. "
+                        "For an example, run: fence-virtctl host --help" },
 
         /* The configuration */
         [PROBLEM_CONFIGURATION] = { "configuration", OK, "the configuration in " CONFDIR " is valid" },

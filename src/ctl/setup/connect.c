@@ -231,8 +231,9 @@ static void print_result(const Connect *c) {
                         output_line("%s is removed.", h->name);
         }
         if (n_connected > 1)
-                output_line("All %zu hosts are up. Next: fence-virtctl%s", n_connected,
-                        has_established ? "" : " add GROUP DOMAIN... --all-hosts");
+                output_line("All %zu hosts are up. Next: %s", n_connected,
+                        has_established ? "fence-virtctl"
+                                        : "make a group with fence-virtctl add and --all-hosts.");
 }
 
 static void report(Connect *c) {

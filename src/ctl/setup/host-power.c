@@ -544,11 +544,9 @@ static int list_or_cancel(const Arguments *a) {
 
 /* Before the password is asked for. */
 static int refuse_own_host(const Arguments *a) {
-        _cleanup_free_ char *host = shell_quote(a->host);
-
         return output_error(a->flags.json, "failed",
-                "%s is this host, and only the others can use its power device. Give the command on another host, or add --all-hosts, as in: fence-virtctl host %s power --all-hosts ...",
-                a->host, host);
+                "%s is this host, and only the others can use its power device. Give the command on another host, or add --all-hosts.",
+                a->host);
 }
 
 static bool is_own_host(const char *name) {

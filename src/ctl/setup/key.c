@@ -250,7 +250,7 @@ static int key_new(KeyCommand *k) {
         advise_copies(&k->t, path, for_guests);
         if (for_guests)
                 report_advice(&k->t,
-                        "To let its holders fence a group: fence-virtctl add GROUP DOMAIN... --key=%s%s",
+                        "To let its holders fence a group, give fence-virtctl add the group, its guests and --key=%s%s",
                         quoted, role_of_process() == ROLE_ALONE ? "" : " --all-hosts");
         return 0;
 }

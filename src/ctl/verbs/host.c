@@ -17,7 +17,7 @@
 #include <systemd/sd-journal.h>
 
 #define NO_PEERS \
-        "This host is not connected to other hosts. To connect them, run: fence-virtctl connect HOST HOST..."
+        "This host is not connected to other hosts. To connect them, see: fence-virtctl connect --help"
 
 enum { TIMEOUT_SEC = 10 };
 

@@ -436,7 +436,7 @@ FINDS(a_setting_differs, PROBLEM_SETTINGS_DIFFER, WARNS, "Never= differs on kvm2
 
 /* The loss of a host */
 FINDS(a_device_fails, PROBLEM_POWER_DEVICE_FAILING, WARNS, "broken", add_device(POWER_DEVICE_FAILING))
-FINDS(a_device_is_disabled, PROBLEM_POWER_DEVICE_DISABLED, WARNS, "fence_x OPTION", add_device(POWER_DEVICE_DISABLED))
+FINDS(a_device_is_disabled, PROBLEM_POWER_DEVICE_DISABLED, WARNS, "fence_x\" followed by all of its options", add_device(POWER_DEVICE_DISABLED))
 FINDS(a_device_is_untested, PROBLEM_POWER_DEVICE_UNTESTED, WARNS, "--test-by-power-off",
         HealthDevice *d = add_device(POWER_DEVICE_WORKING); d->may_power_off = true; d->tested = HEALTH_NO)
 FINDS(a_switch_fails, PROBLEM_POWER_SWITCH_FAILING, WARNS, "switch kvm2 on",
