@@ -209,7 +209,7 @@ _$NO\_COLOR_ is set.
 	03:12:19)_. A new row begins when a domain or host has changed its state, or after 20 minutes without an attempt.
 
 	A row says what has happened, and leaves out the advice if the record has _FENCE\_SUMMARY_; *status* has the cure that applies now. Lines are
-	wrapped at the width of the terminal, or else at 120 columns. *--json* and *journalctl -t fence-virt* have each record with its
+	wrapped at 120 columns, or at the width of a narrower terminal. *--json* and *journalctl -t fence-virt* have each record with its
 	whole reason.
 
 	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,

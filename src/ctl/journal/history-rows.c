@@ -224,7 +224,7 @@ int history_make_rows(
 
         *ret = (HistoryRows){ .table = { .n_columns = N_COLUMNS - !has_recorder,
                                       .ends_with_prose = true,
-                                      .pipe_width = LINE_COLUMNS } };
+                                      .max_width = LINE_COLUMNS } };
         b->rows = ret;
         b->limit = limit;
         b->has_recorder = has_recorder;

@@ -13,7 +13,7 @@
 
 /* With less room, the terminal's own wrapping is easier to read. */
 enum { WRAP_COLUMNS_MIN = 20 };
-/* With less room, the prose of a table with pipe_width is indented below its row. */
+/* With less room, the prose of a table with max_width is indented below its row. */
 enum { PROSE_COLUMNS_MIN = 32, PROSE_INDENT = 4 };
 
 void *must(void *p) {
@@ -297,8 +297,10 @@ void table_drop_empty_columns(Table *t) {
 
 void table_print(const Table *t) {
         _cleanup_free_ size_t *widths = must(calloc(t->n_columns, sizeof(*widths)));
-        size_t line_width = t->ends_with_prose ? (terminal_width() ?: t->pipe_width) : 0, indent = 0;
+        size_t line_width = t->ends_with_prose ? terminal_width() : 0, indent = 0;
 
+        if (t->max_width > 0 && (line_width == 0 || line_width > t->max_width))
+                line_width = t->max_width;
         for (size_t i = 0; i < t->n_cells; i++) {
                 size_t n = text_width(t->cells[i]) + 2, *width = &widths[i % t->n_columns];
 
@@ -306,7 +308,7 @@ void table_print(const Table *t) {
         }
         for (size_t i = 0; i + 1 < t->n_columns; i++)
                 indent += widths[i];
-        bool is_below = t->pipe_width > 0 && indent + PROSE_COLUMNS_MIN > line_width;
+        bool is_below = t->max_width > 0 && indent + PROSE_COLUMNS_MIN > line_width;
         for (size_t i = 0; i < t->n_cells; i++) {
                 size_t column = i % t->n_columns;
 

@@ -61,7 +61,7 @@ typedef struct Table {
         size_t n_columns, n_cells;
         char **cells;
         bool ends_with_prose; /* the last column is wrapped on a terminal */
-        size_t pipe_width; /* if not 0, also elsewhere, at this width; and it moves below long cells */
+        size_t max_width; /* if not 0, also elsewhere, and at most at this width; and it moves below long cells */
 } Table;
 
 /* Copies n_columns strings. NULL is shown as "-". */
