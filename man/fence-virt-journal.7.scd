@@ -103,7 +103,8 @@ Empty fields are omitted.
 _off-proven_, _on_, _rebooted_, _off-start-failed_
 	Success; with the last, the domain is off but was not restarted. A _reboot_ that is answered before its start has
 	_off-proven_, and a second record with the same ID when the start has ended. That is the normal case for Pacemaker's device with
-	_node\_names=1_, and otherwise follows a slow start. Only the guest's own host writes the second record. A held restart, see *fenced-gate*(8), has no record of its own.
+	_node\_names=1_, and otherwise follows a slow start. The guest's own host writes the second record, and so does a host that has forwarded the request,
+	unless either runs 0.8.0 or they have lost each other. A held restart, see *fenced-gate*(8), has no record of its own.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.
@@ -148,7 +149,7 @@ _host-state_
 	as for a restart of its corosync, is _lost_ only if it stays away for a minute, or is to be powered off.
 
 _maintenance_
-	The maintenance of this host has _begun_ or _ended_. With a broker, the boot ends it without a record.
+	The maintenance of this host has _begun_ or _ended_. Its connected peers record the beginning too. With a broker, the boot ends it without a record.
 
 _power-off_
 	The power-off of a lost peer is _delayed_, for the reason given. Or a peer has _reported_ that it has powered this host off, or tried to.
@@ -158,7 +159,7 @@ _confirm-off_, _unknown_, _forget_
 	An operator has given that command of *fence-virtctl host*, with the result _done_.
 
 _pause_
-	The pause of the power-off on this host has _begun_, was _ended_, or has _expired_.
+	The pause of the power-off on this host, or on a connected peer, has _begun_, was _ended_, or has _expired_.
 
 *FENCE_USER* is the operator: the user who has called sudo or logged in, or else root. Root can forge it.
 

@@ -102,6 +102,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_records(rewound(&in));
         check_sightings(rewound(&in));
         check_macs(rewound(&in));
+        (void) message_get_notice(
+                rewound(&in), PEER_TAG_RESTART, &restart_notice_layout, &(RestartNotice){});
+        (void) message_get_notice(rewound(&in), PEER_TAG_EVENT, &event_notice_layout, &(EventNotice){});
         HostReport report = {};
         check(!message_get_report(rewound(&in), &report) || report.n <= NODES_MAX);
         int version = negotiation_accept(rewound(&in));

@@ -84,7 +84,9 @@ static bool are_twins(const HistoryRecord *newer, const HistoryRecord *older) {
                 return newer->id[0] && streq(newer->id, older->id) &&
                        (streq(newer->result, older->result) ||
                                (history_record_is_fence(newer) && history_record_confirms_off(older)));
-        return streq(newer->action, "host-state") && streq(newer->action, older->action) &&
+        bool is_common = streq(newer->action, "host-state") || streq(newer->action, "maintenance") ||
+                         streq(newer->action, "pause");
+        return is_common && streq(newer->action, older->action) && streq(newer->user, older->user) &&
                streq(newer->host, older->host) && streq(newer->result, older->result) &&
                newer->usec <= older->usec + SAME_EVENT_USEC;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Records the changes of the peers' states for "fence-virtctl history". */
+/* Records what happens on the peers for "fence-virtctl history": the changes of their states, and what they tell. */
 
+#include "basic/ellipsize.h"
 #include "peers/hosts-private.h"
 #include "state/files.h"
+#include "worker/outcome.h"
 
 #define JOIN_USEC (10 * USEC_PER_SEC)
 /* For a peer that has said that it leaves, as when its corosync or its executor restarts. */
@@ -28,6 +30,79 @@ void hosts_record_event(const Hosts *hosts, const char *host, const char *action
 void hosts_record_own_event(
         const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason) {
         hosts_record_event(hosts, hosts_own_name(hosts) ?: "this host", action, user, result, reason);
+}
+
+static void notify_peers(const Hosts *hosts, uint16_t tag, const Layout *layout, const void *notice) {
+        for (size_t i = 0; i < hosts->n; i++)
+                peer_write_notice(hosts->peers[i]->host, tag, layout, notice);
+}
+
+void hosts_announce_event(
+        const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason) {
+        EventNotice notice = {};
+
+        hosts_record_own_event(hosts, action, user, result, reason);
+        COPY_STRING(notice.action, action);
+        COPY_STRING(notice.result, result);
+        COPY_STRING(notice.user, user ?: "");
+        COPY_STRING(notice.reason, reason);
+        notify_peers(hosts, PEER_TAG_EVENT, &event_notice_layout, &notice);
+}
+
+static const WorkerResult restart_results[] = {
+        [RESTART_HAS_FAILED] = WORKER_OFF_START_FAILED,
+        [RESTART_HAS_SUCCEEDED] = WORKER_REBOOTED,
+        [RESTART_WAS_CANCELLED] = WORKER_OFF_PROVEN,
+};
+
+static void announce_restart(const Hosts *hosts, const FenceRequest *request, const WorkerEvent *result) {
+        RestartNotice notice = {};
+
+        memcpy(notice.id, request->id, sizeof(notice.id));
+        COPY_STRING(notice.proof, result->act.proof);
+        COPY_STRING(notice.message, result->message);
+        for (; notice.end < ELEMENTSOF(restart_results); notice.end++)
+                if (restart_results[notice.end] == result->result)
+                        notify_peers(hosts, PEER_TAG_RESTART, &restart_notice_layout, &notice);
+}
+
+void hosts_follow_reboot(
+        const FenceRequest *request, const Backend *backend, const WorkerEvent *result, void *userdata) {
+        Hosts *hosts = userdata;
+        Peer *p = backend->type->is_peer ? hosts_find(hosts, backend->node) : NULL;
+
+        if (!backend->type->is_peer)
+                announce_restart(hosts, request, result);
+        else if (p && result->result == WORKER_OFF_PROVEN && result->power == POWER_ON)
+                p->open_reboots[p->n_open_reboots++ % OPEN_REBOOTS_MAX] = *request;
+}
+
+/* The kill is recorded already, so this proves nothing new. */
+static void record_restart(Peer *p, const RestartNotice *notice) {
+        WorkerEvent result = { .result = restart_results[notice->end] };
+
+        COPY_STRING(result.act.proof, notice->proof);
+        ellipsize(result.message, sizeof(result.message), "on %s%s%s", peer_state(p)->name,
+                notice->message[0] ? ": " : "", notice->message);
+        for (FenceRequest *request = p->open_reboots; request < p->open_reboots + OPEN_REBOOTS_MAX;
+                request++)
+                if (request->action == ACTION_REBOOT &&
+                        memcmp(request->id, notice->id, sizeof(notice->id)) == 0) {
+                        outcome_record(p->hosts->dispatcher->audit, request, &result);
+                        *request = (FenceRequest){};
+                }
+}
+
+void peer_receive_notice(Peer *p, PeerMessage *m) {
+        RestartNotice restart;
+        EventNotice event;
+
+        if (message_get_notice(m, PEER_TAG_RESTART, &restart_notice_layout, &restart))
+                record_restart(p, &restart);
+        if (message_get_notice(m, PEER_TAG_EVENT, &event_notice_layout, &event) &&
+                (streq(event.action, "maintenance") || streq(event.action, "pause")))
+                hosts_record_event(
+                        p->hosts, peer_state(p)->name, event.action, event.user, event.result, event.reason);
 }
 
 static RecordName record_name(const Peer *p) {

@@ -335,6 +335,8 @@ static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
 
         if (head->kind == MESSAGE_READY && !on_report(p, m))
                 return;
+        if (head->kind == MESSAGE_CANCEL && head->number == 0)
+                peer_receive_notice(p, m);
         if (head->kind == MESSAGE_CANCEL && message_get_release(m, &release))
                 granted_locks_release(p->hosts->inbound.locks, &release);
         else if (!peer_backend_receive(p->host, head, m))

@@ -35,7 +35,7 @@ void hosts_begin_maintenance(Hosts *hosts) {
         COPY_STRING(m->user, hosts->leaving_user);
         hosts->leaving_user[0] = '\0';
         store(hosts);
-        hosts_record_own_event(
+        hosts_announce_event(
                 hosts, "maintenance", m->user[0] ? m->user : NULL, "begun", "It starts no member");
 }
 

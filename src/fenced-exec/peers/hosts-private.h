@@ -61,6 +61,8 @@ typedef struct PeerControl PeerControl;
 typedef struct StartPermission StartPermission;
 typedef struct Verdicts Verdicts;
 
+enum { OPEN_REBOOTS_MAX = 16 };
+
 struct Peer {
         Hosts *hosts;
         PeerBackend *host;
@@ -78,6 +80,9 @@ struct Peer {
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         RecordedState recorded;
+        FenceRequest
+                open_reboots[OPEN_REBOOTS_MAX]; /* a ring of those that it has answered before their start */
+        size_t n_open_reboots; /* ever added */
         uint64_t
                 left_usec; /* when it said that it leaves, or was last in maintenance, unless it has connected since (CLOCK_MONOTONIC) */
         uint64_t tested_digest; /* of the device that has last powered it off for this host, or 0 */
@@ -313,6 +318,13 @@ void hosts_record_event(const Hosts *hosts, const char *host, const char *action
 /* The same about this host. */
 void hosts_record_own_event(
         const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason);
+/* The same, and the connected peers record it too. */
+void hosts_announce_event(
+        const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason);
+/* An OperationRebooted. The host that was asked for a reboot thus also records the result of its start. */
+void hosts_follow_reboot(
+        const FenceRequest *request, const Backend *backend, const WorkerEvent *result, void *userdata);
+void peer_receive_notice(Peer *p, PeerMessage *m);
 /* What an earlier executor has last recorded about the peer in this boot. */
 RecordedState peer_load_recorded_state(const Peer *p);
 /* Writes one if the peer was lost, counts as down or has returned since the last call. */

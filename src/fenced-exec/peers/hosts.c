@@ -151,7 +151,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         hosts->generation = hosts->inbound.incarnation =
                 hosts->link ? peer_link_incarnation(hosts->link) : 0;
         watch_gate(hosts);
-        operations_observe_kills(dispatcher->operations, hosts_record_kill, hosts);
+        operations_observe(dispatcher->operations, hosts_record_kill, hosts_follow_reboot, hosts);
         *ret = TAKE(hosts, NULL);
         return 0;
 }
@@ -159,7 +159,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
 Hosts *hosts_free(Hosts *hosts) {
         if (!hosts)
                 return NULL;
-        operations_observe_kills(hosts->dispatcher->operations, NULL, NULL);
+        operations_observe(hosts->dispatcher->operations, NULL, NULL, NULL);
         hosts_store_done(hosts);
         start_permission_free(hosts->start_permission);
         start_locks_free(hosts->start_locks);

@@ -104,6 +104,15 @@ void peer_write_release(PeerBackend *peer, const char *uuid) {
         peer_link_send(peer->link, peer->backend.node, &m);
 }
 
+void peer_write_notice(PeerBackend *peer, uint16_t tag, const Layout *layout, const void *notice) {
+        PeerMessage m;
+
+        if (!begin_message(peer, MESSAGE_CANCEL, &(PeerCall){}, &m))
+                return;
+        message_put_notice(&m, tag, layout, notice);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call) {
         HostReport report;
 

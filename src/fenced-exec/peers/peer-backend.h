@@ -97,6 +97,8 @@ void peer_write_report(PeerBackend *peer, MessageType kind, const PeerCall *call
 void peer_write_view(PeerBackend *peer, MessageType kind, const PeerCall *call, const PowerView *view);
 /* Releases the start lock of the domain there. */
 void peer_write_release(PeerBackend *peer, const char *uuid);
+/* It is lost if the peer is not connected. */
+void peer_write_notice(PeerBackend *peer, uint16_t tag, const Layout *layout, const void *notice);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
  * sent because the report must wait. */
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call);

@@ -62,7 +62,8 @@ struct OperationQueue {
         OperationDied died;
         void *userdata;
         OperationKilling killing;
-        void *killing_userdata;
+        OperationRebooted rebooted;
+        void *observer;
         TAILQ_HEAD(, Operation) list; /* in order of arrival, all domains */
         size_t n;
 };
@@ -84,9 +85,11 @@ int operations_new(Audit *audit, Backends *backends, const Inventory *inventory,
         return 0;
 }
 
-void operations_observe_kills(OperationQueue *queue, OperationKilling killing, void *userdata) {
+void operations_observe(
+        OperationQueue *queue, OperationKilling killing, OperationRebooted rebooted, void *userdata) {
         queue->killing = killing;
-        queue->killing_userdata = userdata;
+        queue->rebooted = rebooted;
+        queue->observer = userdata;
 }
 
 static void cancel_restart_lock(Operation *op) {
@@ -216,7 +219,7 @@ static void try_to_grant(Operation *op) {
         if (is_permitted(op)) {
                 op->awaits_grant = false;
                 if (op->queue->killing && operation_kills(op) && !op->backend->type->is_peer)
-                        op->queue->killing(&op->request, op->queue->killing_userdata);
+                        op->queue->killing(&op->request, op->queue->observer);
                 task_grant(op->task);
                 if (op->request.action == ACTION_ON && !op->backend->type->is_peer)
                         watch_start(op);
@@ -443,6 +446,9 @@ static void operation_end(Operation *op, const WorkerEvent *result) {
         memcpy(uuid, op->request.uuid, sizeof(uuid));
         if (LIST_EMPTY(&op->waiters) && !result->act.recorded)
                 outcome_record(queue->audit, &op->request, result);
+        if (queue->rebooted && op->request.action == ACTION_REBOOT &&
+                (op->backend->type->is_peer || LIST_EMPTY(&op->waiters)))
+                queue->rebooted(&op->request, op->backend, result, queue->observer);
         answer_waiters(op, result);
         operation_free(op);
         if (died)

@@ -39,8 +39,13 @@ OperationQueue *operations_free(OperationQueue *queue);
 /* Called before a local backend may kill an instance of the request's domain. */
 typedef void (*OperationKilling)(const FenceRequest *request, void *userdata);
 
-/* killing: NULL for no observer. */
-void operations_observe_kills(OperationQueue *queue, OperationKilling killing, void *userdata);
+/* Called when a peer has answered a reboot, and when a local one has ended after its answer. */
+typedef void (*OperationRebooted)(
+        const FenceRequest *request, const Backend *backend, const WorkerEvent *result, void *userdata);
+
+/* Both are NULL for no observer. */
+void operations_observe(
+        OperationQueue *queue, OperationKilling killing, OperationRebooted rebooted, void *userdata);
 
 /* Called when the operation is ready to start, unless another waiter has already permitted it. */
 typedef void (*OperationReady)(void *userdata);

@@ -84,6 +84,8 @@ Test(history_merge, a_loss_that_two_hosts_notice_comes_once_but_an_earlier_one_s
 Test(history_merge, each_confirmation_stays) {
         expect_merge("{'host_events':[" EVENT(2, "confirm-off", "done") "]}",
                 "{'host_events':[" EVENT(1, "confirm-off", "done") "]}", "kvm1:done kvm2:done");
+        expect_merge("{'host_events':[" EVENT(2, "pause", "begun") "]}",
+                "{'host_events':[" EVENT(1, "pause", "begun") "]}", "kvm1:begun");
 }
 
 Test(history_merge, a_malformed_document_hides_no_other_record) {

@@ -351,6 +351,35 @@ int message_get_sightings(PeerMessage *m, PeerSightings *ret) {
         return 1;
 }
 
+static const Field restart_notice_fields[] = {
+        BYTES(RestartNotice, id),
+        NUMBER(RestartNotice, end, RESTART_WAS_CANCELLED),
+        TEXT(RestartNotice, proof),
+        TEXT(RestartNotice, message),
+};
+const Layout restart_notice_layout = LAYOUT(restart_notice_fields);
+
+static const Field event_notice_fields[] = {
+        TEXT(EventNotice, action),
+        TEXT(EventNotice, result),
+        TEXT(EventNotice, user),
+        TEXT(EventNotice, reason),
+};
+const Layout event_notice_layout = LAYOUT(event_notice_fields);
+
+void message_put_notice(PeerMessage *m, uint16_t tag, const Layout *layout, const void *notice) {
+        PeerMessage value = {};
+
+        message_put(&value, layout, notice);
+        message_put_extension(m, tag, value.bytes, (uint16_t) value.n);
+}
+
+bool message_get_notice(PeerMessage *m, uint16_t tag, const Layout *layout, void *ret) {
+        PeerMessage value;
+
+        return open_extension(m, tag, &value) > 0 && message_get(&value, layout, ret);
+}
+
 enum { RELEASE_SIZE = WIRE_UUID_SIZE + sizeof(uint64_t) };
 
 void message_put_release(PeerMessage *m, const LockRelease *release) {

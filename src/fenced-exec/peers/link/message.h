@@ -96,6 +96,8 @@ enum {
         PEER_TAG_EARLY_REPLY = 10,
         PEER_TAG_MACS = 11,
         PEER_TAG_SIGHTINGS = 12,
+        PEER_TAG_RESTART = 13,
+        PEER_TAG_EVENT = 14,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
@@ -130,6 +132,29 @@ typedef struct LockRelease {
 
 void message_put_release(PeerMessage *m, const LockRelease *release);
 bool message_get_release(PeerMessage *m, LockRelease *ret);
+
+/* Likewise for a CANCEL without a call. These only complete the receiver's history. */
+typedef enum RestartEnd {
+        RESTART_HAS_FAILED = 0,
+        RESTART_HAS_SUCCEEDED = 1,
+        RESTART_WAS_CANCELLED = 2
+} RestartEnd;
+
+typedef struct RestartNotice {
+        uint8_t id[16]; /* of a reboot that was answered before its start */
+        uint32_t end; /* RestartEnd */
+        char proof[WORKER_PROOF_SIZE], message[WORKER_MESSAGE_SIZE];
+} RestartNotice;
+
+typedef struct EventNotice {
+        char action[16], result[16], user[64], reason[128]; /* of a record about the sender */
+} EventNotice;
+
+extern const Layout restart_notice_layout, event_notice_layout;
+
+void message_put_notice(PeerMessage *m, uint16_t tag, const Layout *layout, const void *notice);
+/* False if the field is absent or malformed. *ret may have been modified then. */
+bool message_get_notice(PeerMessage *m, uint16_t tag, const Layout *layout, void *ret);
 
 /* Bodies. Numbers are little-endian, and strings are length-prefixed. */
 

@@ -19,7 +19,7 @@ uint64_t power_pause_load(void) {
 }
 
 static void record(const Hosts *hosts, const char *user, const char *result, const char *reason) {
-        hosts_record_own_event(hosts, "pause", user, result, reason);
+        hosts_announce_event(hosts, "pause", user, result, reason);
 }
 
 static void end_pause(Hosts *hosts, const char *user, const char *result) {
