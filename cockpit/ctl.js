@@ -2,25 +2,24 @@
 // Runs fence-virtctl. These three calls only read, and the page makes no others.
 
 const SCHEMA = 1;
-const TIMEOUT_MSEC = 20000;
-export const HISTORY_MAX = 200;
 
 /** @type {Record<string, Failure | undefined>} */
 const PROBLEMS = {
     "access-denied": { id: "permission-denied", message: "Turn on administrative access to see the fencing status." },
     "not-found": { id: "failed", message: "fence-virtctl was not found. Install the package fence-virt-host." },
-    timeout: { id: "failed", message: `fence-virtctl did not answer within ${TIMEOUT_MSEC / 1000} seconds.` },
+    timeout: { id: "failed", message: "fence-virtctl did not answer in time." },
 };
 
 /**
  * @template T
+ * @param {number} seconds
  * @param {string} verb
  * @param {string[]} words
  * @returns {Promise<Outcome<T>>}
  */
-async function run(verb, ...words) {
+async function run(seconds, verb, ...words) {
     const process = cockpit.spawn(["fence-virtctl", verb, "--json", ...words], { superuser: "require", err: "message" });
-    const timer = setTimeout(() => process.close("timeout"), TIMEOUT_MSEC);
+    const timer = setTimeout(() => process.close("timeout"), seconds * 1000);
     let output = "";
     let message = "fence-virtctl printed no result.";
 
@@ -38,7 +37,7 @@ async function run(verb, ...words) {
 
     try {
         const result = JSON.parse(output);
-        if (result.schema === SCHEMA)
+        if (result.schema === SCHEMA && (result.error || result.screen))
             return result.error ? { error: result.error } : { value: result };
         message = "This page does not know the output format of fence-virtctl. Install the same version of both packages.";
     } catch (error) {
@@ -48,13 +47,18 @@ async function run(verb, ...words) {
 }
 
 /** @returns {Promise<Outcome<Status>>} */
-export const readStatus = () => run("status");
+export const readStatus = () => run(20, "status");
 
-/** @returns {Promise<Outcome<FenceHistory>>} */
-export const readHistory = () => run("history", `--limit=${HISTORY_MAX}`);
+/** @returns {Promise<Outcome<Checks>>} */
+export const runDoctor = () => run(120, "doctor");
 
 /**
- * @param {string} group
- * @returns {Promise<Outcome<TestResult>>}
+ * A host that is not connected to others refuses --all-hosts.
+ * @param {string[]} names none, or a domain, node or host
+ * @returns {Promise<Listing>}
  */
-export const testGroup = group => run("test", "--", group);
+export async function readHistory(...names) {
+    const outcome = await run(90, "history", "--all-hosts", "--", ...names);
+
+    return outcome.value ? { title: "History of all hosts", outcome } : { title: "History of this host", outcome: await run(20, "history", "--", ...names) };
+}

@@ -19,20 +19,6 @@ export function element(tag, attributes, ...children) {
 }
 
 /**
- * @param {string} label
- * @param {string[]} headings
- * @param {(Node | string)[][]} rows
- * @param {string[]} classes one for each row
- * @returns {HTMLElement}
- */
-export function table(label, headings, rows, classes = []) {
-    return element("table", { "aria-label": label },
-        element("thead", {}, element("tr", {}, ...headings.map(text => element("th", { scope: "col" }, text)))),
-        element("tbody", {}, ...rows.map((cells, row) =>
-            element("tr", { class: classes[row] || "" }, ...cells.map((cell, i) => element("td", { "data-label": headings[i] }, cell))))));
-}
-
-/**
  * @param {string} id
  * @returns {HTMLElement}
  */
@@ -45,21 +31,24 @@ export function byId(id) {
 }
 
 /**
- * Replaces the children of an element only if they differ, so that a refresh keeps the selection and is not announced again.
- * The focus moves to the new element with the same ID.
- * @param {string} id
+ * Changes only what differs, so that a refresh keeps the selection and the focus, and is not announced again.
+ * @param {Element} parent
  * @param {Node[]} children
  * @returns {void}
  */
-export function show(id, children) {
-    const parent = byId(id);
-    const old = parent.childNodes;
+export function show(parent, ...children) {
+    children.forEach((child, i) => {
+        const rest = [...parent.childNodes].slice(i), old = rest[0];
+        const twin = rest.findIndex(node => node.isEqualNode(child));
 
-    if (old.length === children.length && children.every((child, i) => child.isEqualNode(old[i])))
-        return;
-    const focused = parent.contains(document.activeElement) ? document.activeElement : null;
-    parent.replaceChildren(...children);
-    const successor = focused && document.getElementById(focused.id);
-    if (successor)
-        successor.focus();
+        if (twin >= 0)
+            rest.slice(0, twin).forEach(node => node.remove());
+        else if (old instanceof Element && child instanceof Element && old.tagName === child.tagName && !children.slice(i).some(node => node.isEqualNode(old))) {
+            old.getAttributeNames().filter(name => !child.hasAttribute(name)).forEach(name => old.removeAttribute(name));
+            [...child.attributes].forEach(({ name, value }) => old.setAttribute(name, value));
+            show(old, ...child.childNodes);
+        } else
+            parent.insertBefore(child, old || null);
+    });
+    [...parent.childNodes].slice(children.length).forEach(node => node.remove());
 }

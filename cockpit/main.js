@@ -1,71 +1,98 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
-// Holds the page's state, and refreshes it while the page is visible.
+// Decides when to run fence-virtctl: only while the page is visible.
 
-import { readHistory, readStatus, testGroup } from "./ctl.js";
-import { byId, element, show } from "./dom.js";
+import { readHistory, readStatus, runDoctor } from "./ctl.js";
+import { byId, show } from "./dom.js";
 import { followTheme } from "./theme.js";
-import { groupViews, historyViews, hostsView, verdictView } from "./views.js";
+import { empty, historyViews, statusViews, testViews, verdictView } from "./views.js";
 
-const REFRESH_MSEC = 5000;
+const STATUS_MSEC = 5000;
+const HISTORY_MSEC = 15000; // at most this often, since it logs in to the other hosts
 
-const filter = /** @type {HTMLInputElement} */ (byId("filter"));
-/** @type {Map<string, TestState>} */
-const tests = new Map();
-/** @type {[Outcome<Status>, Outcome<FenceHistory>] | null} */
-let loaded = null;
-let loading = false;
-let wasReady = false;
+let isLoading = false;
+let verdict = "";
+let newestRecord = -1;
+let listed = { names: /** @type {string[]} */ ([]), newestRecord: -1, time: -HISTORY_MSEC, isLoading: false };
 
-/** @returns {void} */
-function render() {
-    const [status, history] = loaded || [null, null];
+/** @type {(names: string[]) => Promise<void>} */
+async function loadHistory(names) {
+    listed = { names, newestRecord, time: performance.now(), isLoading: true };
+    const mine = listed;
+    const listing = await readHistory(...names);
+
+    mine.isLoading = false;
+    if (listed !== mine)
+        return;
+    if (listing.outcome.error)
+        mine.newestRecord = -1;
+    show(byId("history-title"), new Text([listing.title, ...names].join(": ")));
+    show(byId("records"), ...historyViews(listing));
+}
+
+/** @type {(status: Outcome<Status> | null) => void} */
+function showStatus(status) {
     const value = status && status.value;
 
-    show("verdict", [status ? verdictView(status) : element("div", { class: "empty" }, element("p", {}, "Loading…"))]);
-    show("hosts", value && value.hosts.length > 0 ? [hostsView(value.hosts)] : []);
-    show("groups", value ? groupViews(value.groups, tests, runTest) : []);
-    show("records", history ? historyViews(history, filter.value) : []);
-    byId("history").hidden = !value && !(history && history.value);
-}
-
-/**
- * @param {string} group
- * @returns {Promise<void>}
- */
-async function runTest(group) {
-    if (tests.get(group) === "running")
+    show(byId("verdict"), status ? verdictView(status) : empty("", "Loading…"));
+    show(byId("status"), ...value ? statusViews(value) : []);
+    byId("time").textContent = value ? `${value.host}, ${value.screen.time}. All times are in this zone.` : "";
+    byId("tools").hidden = !value;
+    if (!value)
         return;
-    tests.set(group, "running");
-    render();
-    tests.set(group, await testGroup(group));
-    render();
-}
-
-/**
- * @param {boolean} ready
- * @returns {void}
- */
-function forgetOutdatedTests(ready) {
-    for (const [group, test] of tests)
-        if (ready !== wasReady && test !== "running")
-            tests.delete(group);
-    wasReady = ready;
+    if (verdict !== value.summary && byId("test").querySelector(".alert"))
+        show(byId("test"), empty("", "The status has changed since the last test."));
+    verdict = value.summary;
+    newestRecord = value.newest_record_usec;
+    if (listed.newestRecord !== newestRecord && !listed.isLoading && performance.now() >= listed.time + HISTORY_MSEC)
+        loadHistory(listed.names);
 }
 
 /** @returns {Promise<void>} */
 async function refresh() {
     if (cockpit.hidden) { // an old verdict must not be shown as the current one
-        loaded = null;
-    } else if (!loading) {
-        loading = true;
-        loaded = await Promise.all([readStatus(), readHistory()]).finally(() => { loading = false; });
-        forgetOutdatedTests(Boolean(loaded[0].value && loaded[0].value.ready));
+        showStatus(null);
+    } else if (!isLoading) {
+        isLoading = true;
+        showStatus(await readStatus().finally(() => { isLoading = false; }));
     }
-    render();
+}
+
+/** @returns {Promise<void>} */
+async function runTest() {
+    const button = byId("run-test"), before = verdict;
+
+    if (button.hasAttribute("aria-disabled"))
+        return;
+    button.setAttribute("aria-disabled", "true");
+    show(byId("test"), empty("", "Testing…"));
+    const checks = await runDoctor();
+    show(byId("test"), ...verdict === before ? testViews(checks) : [empty("", "The status has changed during the test. Repeat it.")]);
+    button.removeAttribute("aria-disabled");
+}
+
+/** @type {(event: Event) => Promise<void>} */
+async function copyCommand({ target }) {
+    const code = target instanceof Element && target.matches(".copy") && target.parentElement && target.parentElement.firstChild;
+
+    if (!code)
+        return;
+    try {
+        await navigator.clipboard.writeText(code.textContent || "");
+        show(target, new Text("Copied"));
+    } catch (error) { // a remote page without TLS has no clipboard
+        /** @type {Selection} */ (getSelection()).selectAllChildren(code);
+        show(target, new Text("Press Ctrl+C"));
+    }
 }
 
 followTheme();
-filter.addEventListener("input", render);
+document.addEventListener("click", copyCommand);
+byId("run-test").addEventListener("click", runTest);
+byId("search").addEventListener("submit", event => {
+    event.preventDefault();
+    show(byId("records"), empty("", "Loading…"));
+    loadHistory([/** @type {HTMLInputElement} */ (byId("filter")).value.trim()].filter(Boolean));
+});
 cockpit.addEventListener("visibilitychange", refresh);
-setInterval(refresh, REFRESH_MSEC);
+setInterval(refresh, STATUS_MSEC);
 refresh();

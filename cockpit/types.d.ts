@@ -17,85 +17,31 @@ declare const cockpit: {
     addEventListener(event: "visibilitychange", handler: () => void): void;
 };
 
+type Step = { label?: string, text: string, command?: string | null };
+
 interface Problem {
-    host_id?: string | null;
-    id: string;
-    severity: "fail" | "warn" | "ok";
-    summary: string;
-    cause: string;
-    cure: string;
-    commands: string[];
-    host?: string | null;
-    host_commands?: string[];
-    follows_from?: number | null;
-}
-
-interface PowerDevice {
-    agent: string;
-    state: string;
-    may_power_off?: boolean;
-    tested?: boolean;
-}
-
-interface Host {
-    name: string;
-    state: string;
-    local: boolean;
-    if_lost?: string | null;
-    if_lost_reason?: string;
-    power_devices?: PowerDevice[];
-}
-
-interface Member {
-    name: string;
-    node: string | null;
-    host: string | null;
-    state: string;
-    fenceable: boolean;
-    elsewhere?: boolean;
-    reason: string;
-    last_fenced: number | null;
-}
-
-interface Group {
-    name: string;
-    members: Member[];
+    severity: string;
+    title: string;
+    cause: string | null;
+    cure: Step[];
+    effects: string[];
 }
 
 interface Status {
-    ready: boolean;
-    fully_ready?: boolean;
-    summary: string;
-    problems: Problem[];
-    hosts: Host[];
-    groups: Group[];
-}
-
-interface FenceRecord {
-    time_usec?: number;
-    time: number;
-    requester: string | null;
-    action: string;
-    target: string | null;
-    result: string | null;
-    reason: string | null;
-}
-
-interface HostRecord extends FenceRecord {
     host: string;
-    user?: string | null;
+    summary: string;
+    newest_record_usec: number;
+    screen: { time: string, severity: string, lines: (Step & { kind: string })[], members: string[][], hosts: string[][], problems: Problem[] };
 }
 
-interface FenceHistory {
-    records: FenceRecord[];
-    host_power?: HostRecord[];
-    host_events?: HostRecord[];
-    truncated: boolean;
-}
-
-interface TestResult {
+interface Checks {
     ok: boolean;
-    checks: Problem[];
+    screen: { time: string, total: string, problems: Problem[] };
+}
+
+interface Listing {
+    title: string;
+    outcome: Outcome<{ screen: { rows: string[][], failed: boolean[], notes: Step[] } }>;
 }
 
 interface Failure {
@@ -104,5 +50,3 @@ interface Failure {
 }
 
 type Outcome<T> = { value: T, error?: undefined } | { value?: undefined, error: Failure };
-
-type TestState = Outcome<TestResult> | "running";
