@@ -261,7 +261,7 @@ def stuck_save(state, rng, guest):
 
 
 # --- migration ----------------------------------------------------------------------------------------------------------
-def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
+def migrate(state, rng, guest, *options, seconds=60, meanwhile=None, bandwidths=(1, 2, 100)):
     """Migrates the guest to another of its homes. `meanwhile` runs concurrently with both hosts and `done`, an event that is set when the
     migration ends. Skips a guest left paused by a failed migration, as suspend() does: libvirt could resume it and create a duplicate
     instance."""
@@ -275,7 +275,7 @@ def migrate(state, rng, guest, *options, seconds=60, meanwhile=None):
     helper = threading.Thread(target=meanwhile, args=(host, other), kwargs={'done': done})
     if meanwhile:
         helper.start()
-    result = host.virsh('migrate', '--live', '--unsafe', '--bandwidth', str(rng.choice((1, 2, 100))), *options, guest.name,
+    result = host.virsh('migrate', '--live', '--unsafe', '--bandwidth', str(rng.choice(bandwidths)), *options, guest.name,
                         f'qemu+tcp://{other.address}/system', f'tcp://{other.address}', seconds=seconds)
     done.set()
     if meanwhile:
@@ -324,15 +324,25 @@ def reaches(host, guest, moment, done):
     return True
 
 
+@contextlib.contextmanager
+def virsh_stopped(host, guest, done):
+    """Stops the virsh of a migration while memory is being sent. Once all has been sent, the guest waits for virsh on both hosts."""
+    pattern = f'^virsh .* migrate .* {guest.name} '
+    reaches(host, guest, 'perform3', done)
+    host.run('pkill', '-STOP', '-f', pattern)
+    try:
+        yield
+    finally:
+        host.run('pkill', '-CONT', '-f', pattern)
+
+
 def migrate_slowly(state, rng, guest):
-    """Stops virsh for a few seconds. Once all memory is sent, the guest waits for virsh on both hosts, then resumes on the destination."""
+    """Stops virsh for a few seconds. The guest then resumes on the destination."""
     long = rng.uniform(0, 8)
 
     def hang(host, _, done):
-        reaches(host, guest, 'perform3', done)
-        host.run('pkill', '-STOP', '-f', f'^virsh .* migrate .* {guest.name} ')
-        done.wait(long)
-        host.run('pkill', '-CONT', '-f', f'^virsh .* migrate .* {guest.name} ')
+        with virsh_stopped(host, guest, done):
+            done.wait(long)
     return migrate(state, rng, guest, meanwhile=hang)
 
 

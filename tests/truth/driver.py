@@ -12,7 +12,7 @@ from episodes import Episodes
 from injectors import all_injectors
 from topology import Guest, Host
 from clients import Client, PairClient
-from guest_clients import GuestClients
+from guest_clients import Duels, GuestClients
 from mistakes import Mistakes
 from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER
 from observer import Observer
@@ -31,6 +31,8 @@ def threads_of(state, seed):
     script = {'power': Episodes, 'starts': Rounds, 'identity': Mistakes}.get(FOCUS)
     if script:
         return [script(state)]
+    if FOCUS == 'duels':
+        return [Duels(state, seed)]
     threads = all_injectors(state) + [PairClient(state, seed)]
     return threads if FOCUS == 'pairs' else threads + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
 

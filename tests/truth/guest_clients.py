@@ -12,6 +12,7 @@ import time
 
 from clients import ACTIONS, TIMEOUTS, choose, pick
 from product import PRODUCT
+from rounds import start_guests
 from timeline import now
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'guest'))
@@ -37,16 +38,21 @@ class GuestClients(threading.Thread):
             awake = [guest for guest in self.guests if self.state.observer.boot(guest)]
             together = [pair for pair in itertools.combinations(awake, 2) if len({*map(self.host, pair)}) == 1]
             if together and self.rng.random() < P_RACE:
-                one, other = self.rng.choice(together)
-                action = choose(self.rng, RACE_ACTIONS)
-                requests = [(one, other, action, 20), (other, one, action, 20)]
+                requests = self.race(*self.rng.choice(together))
             else:
                 requests = [(guest, self.pick_target(guest), choose(self.rng, ACTIONS), choose(self.rng, TIMEOUTS)) for guest in awake]
-            threads = [threading.Thread(target=self.send_request, args=request) for request in requests]
-            for thread in threads:
-                thread.start()
-            for thread in threads:
-                thread.join()
+            self.send_together(requests)
+
+    def race(self, one, other):
+        action = choose(self.rng, RACE_ACTIONS)
+        return [(one, other, action, 20), (other, one, action, 20)]
+
+    def send_together(self, requests):
+        threads = [threading.Thread(target=self.send_request, args=request) for request in requests]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
 
     def host(self, guest):
         """The host that runs the guest (the source during a migration), or None."""
@@ -80,3 +86,13 @@ class GuestClients(threading.Thread):
                 return console.run(command, nonce)[0]
             time.sleep(0.1)
         return None
+
+
+class Duels(GuestClients):
+    """FOCUS=duels: two guests fence each other again and again, and nothing else happens. In other runs, the two are seldom both up."""
+
+    def run(self):
+        while not self.state.done.is_set():
+            start_guests(self.state, self.rng)
+            self.send_together(self.race(*self.guests))
+            time.sleep(MEAN_INTERVAL)       # the checker attributes a death to any admin operation near it

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""FOCUS=starts: one round follows the other. A round obstructs starts, shuts the site down with saved guests, migrates guests out of the
-cluster, or invites a wrong start. It ends with a calm (calm.py), and then the administrator starts what is off. In other runs, the next
-request or admin operation soon hides a guest that has stayed off or has lost its memory."""
+"""FOCUS=starts: one round follows the other. A round obstructs starts, shuts the site down with saved guests, migrates guests, or invites
+a wrong start or kill. It ends with a calm (calm.py), and then the administrator starts what is off. In other runs, the next request or
+admin operation soon hides a guest that has stayed off or has lost its memory."""
 
 import contextlib
 import itertools
@@ -25,9 +25,11 @@ from timeline import now
 
 TIMEOUT = 20        # seconds, of a request that should succeed
 SHORT_TIMEOUT = 6   # seconds, of one that may wait in vain for a host
+IMPATIENT = 2       # seconds, of one that gives up on a stalled worker
 LATE_STARTS = 6     # seconds after the last fault within which a start that should have been cancelled is made
 HOOK_MARGIN = 5     # seconds that a refused virsh start may take
 HOLDS_EXITS = 10    # seconds for which a hook holds libvirt up: enough for a reboot
+HOLDS_SWITCHOVER = 4    # seconds for which a migration waits after a request: enough for a kill
 EXECUTOR_FAULTS = host_faults.restart_executor, host_faults.kill_executor, host_faults.kill_all, host_faults.kill_workers
 
 
@@ -184,6 +186,49 @@ def late_exit(state, rng):
     time.sleep(LATE_STARTS)     # the calm must not begin before that kill
 
 
+def given_up(state, rng):
+    """Clients give up on requests whose workers are stalled. A worker can be stalled only for a guest that has been fenced before."""
+    together(rng, lambda _, guest: send_request(state, guest, 'reboot', TIMEOUT, state.home(guest)), state.guests)
+    start_guests(state, rng)
+    for guest in state.guests:
+        send_request(state, guest, rng.choice(('off', 'reboot')), IMPATIENT, state.home(guest), stalled=True)
+
+
+def double_reboot(state, rng):
+    """Two clients reboot a guest at once. It is frozen, so that both requests arrive before the kill."""
+    for guest in state.guests:
+        host = state.home(guest)
+        admin_ops.send(state, guest, signal.SIGSTOP)
+        together(rng, lambda _, by_uuid: send_request(state, guest, 'reboot', TIMEOUT, host, by_uuid=by_uuid), (False, True))
+
+
+def fence_in_switchover(state, rng, guest, side):
+    """Asks the source (0) or the destination (1) when all memory has been sent. Returns False if virsh was stopped too late for that."""
+    requests = []
+
+    def ask(*hosts, done):
+        with ThreadPoolExecutor() as pool, admin_ops.virsh_stopped(hosts[0], guest, done):
+            if wait_for(lambda: admin_ops.phase(hosts[0], guest) != 'perform3', TIMEOUT, 0.05) and \
+                    admin_ops.phase(hosts[0], guest) == 'perform3_done':
+                requests.append(pool.submit(send_request, state, guest, 'off', TIMEOUT, hosts[side]))
+                time.sleep(HOLDS_SWITCHOVER)
+
+    with state.logged('migrate_slowly', guest) as entry:
+        entry['status'], output = admin_ops.migrate(state, rng, guest, meanwhile=ask, bandwidths=(1,))
+        entry['output'] = output.replace('\n', ' ')
+    for request in requests:
+        request.result()
+    return bool(requests)
+
+
+def switchover(state, rng):
+    """Guests are fenced while both hosts of their migration wait for virsh, which then continues."""
+    for side, guest in itertools.product((0, 1), [guest for guest in state.guests if guest.shared]):
+        start_guests(state, rng)
+        if not any(fence_in_switchover(state, rng, guest, side) for _ in range(3)):
+            raise TimeoutError(f'no migration of {guest.name} waits at its switchover')
+
+
 def wrong_host(state, rng):
     """Clients ask a host about guests that are defined there, but run on another."""
     def ask(rng, guest):
@@ -303,9 +348,9 @@ def migration_outside(state, rng):
 
 if PRODUCT.links:
     SEQUENCE = slow_start, silent_peer, cold_start, late_exit, fenced_memory, lost_executor, slow_start, migration_outside, wrong_host, \
-        silent_peer, fenced_image, lost_operation, slow_start
+        silent_peer, fenced_image, lost_operation, slow_start, switchover, double_reboot, given_up
 else:
-    SEQUENCE = late_exit, wrong_host, fenced_memory, lost_operation, fenced_image, slow_start, lost_executor
+    SEQUENCE = late_exit, wrong_host, fenced_memory, lost_operation, fenced_image, slow_start, lost_executor, switchover, double_reboot, given_up
 
 
 class Rounds(threading.Thread):
