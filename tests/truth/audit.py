@@ -11,6 +11,7 @@ MAY_HAVE_STARTED = *STARTED, *PERHAPS_KILLED, 'off-start-failed'
 MARGIN = 0.5        # seconds between an event and its observation
 PRECISION = 0.1       # seconds between an event and its timestamp from the kernel or the product
 SAME_REQUEST = 0.05   # seconds by which two records of one request differ in when it was received
+SLOW_KILL = 2       # seconds by which a kill that has begun may outlast its request without a fault
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'    # of a guest's QEMU
 HANGS_OF_LIBVIRT = 'hang_storage', 'hang_libvirtd'
@@ -245,12 +246,20 @@ def was_still_requested(entries, process, failed):
                for record, killed in recorded_deaths(entries))
 
 
+def was_under_way(entries, process, request):
+    """Whether the kill had begun when the request failed, and ended soon. The exit alone does not show that: libvirt can take more than
+    MARGIN for it, as when it is finishing a restore of the domain."""
+    return process['end'] < request['end'] + SLOW_KILL and \
+        any(kill['begin'] < request['end'] + PRECISION for kill in of(entries, 'kill', host=process['host'], pid=process['pid'], end=process['end']))
+
+
 def was_delayed(entries, process, request):
-    """Whether this guest hung, or its host had a fault or a slow hook, between the request and the exit of the process."""
+    """Whether this guest hung, or its host had a fault or a slow hook, between the request and the exit of the process. Or the kill was
+    merely slow."""
     faults = [op for op in of(entries, 'operation', guest=process['guest']) if op['name'] in HANGS] + \
         [op for op in of(entries, 'operation', host=process['host']) if op['name'] in DELAYING] + \
         of(entries, 'hook', host=process['host'])
-    return any(overlaps(op, request['begin'], process['end']) for op in faults)
+    return any(overlaps(op, request['begin'], process['end']) for op in faults) or was_under_way(entries, process, request)
 
 
 def late_deaths(entries):

@@ -53,6 +53,7 @@ BOB_IS_SAVED = [process(0, 21), request(10, 11, 'off', None, by='bob', timeout=8
                 {**heartbeat(1, 10.5, 'saved'), 'guest': 'bob'}]
 FOR_BOB = record(20.5, 21.1, 'off', 'off-proven', by='bob')
 KILLED_LATE = [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')]
+KILLED_SLOWLY = [process(0, 12.6), request(10, 12, 'off', 255, timeout=2), record(10, 12.7, 'off', 'off-proven')]
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'
 LATE = ['late deaths', 'unwanted deaths']
 INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
@@ -167,6 +168,10 @@ CASES = {
     'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
     'a guest that is killed after the request has failed': (KILLED_LATE, LATE),
+    'a slow kill that has begun before the request failed': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=0)], []),
+    'a kill that has begun after the request failed': (KILLED_SLOWLY + [entry('kill', 12.2, 12.6, pid=0)], LATE),
+    'a kill whose beginning is unknown, next to that of another process': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=1)], LATE),
+    'a kill that has begun in time, but takes seconds without a fault': (KILLED_LATE + [entry('kill', 11.9, 15, pid=0)], LATE),
     'a guest that is killed late, while libvirtd hung on its host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='a')], []),
     'a guest that is killed late, while libvirtd hung on another host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='b')], LATE),
     'a guest that is killed late, while libvirtd hung on the host that forwarded the request': (

@@ -10,6 +10,7 @@ import time
 from host_faults import delay_listeners, kill_all, restart_executor
 from product import HAS_NODE_NAMES
 from timeline import now
+from topology import INTENT_LOG
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
 TIMEOUTS = {20: 6, 8: 2, 2: 1}      # agent timeouts in seconds, with their weights
@@ -26,7 +27,6 @@ MEAN_INTERVAL = 2                           # seconds between two requests of a 
 DEBIAN_XVM = '/usr/sbin/fence_xvm'
 P_LIST = 0.7                                # probability that a pair begins with a list rather than a status
 P_SLOW_HOST = 0.6                           # probability that the target's host does not read its requests when a pair begins
-INTENT_LOG = '/run/fence-virt-exec/orders'
 
 
 def choose(rng, weights):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Observes every QEMU process, every managed save image and every guest's heartbeat (tests/harness/pulse.S) from outside the hosts, relying on
-neither libvirt nor the product."""
+neither libvirt nor the product. Only the time at which a kill begins is the product's own statement."""
 
 import contextlib
 import os
@@ -27,8 +27,9 @@ def start_time(pid):
 class Process:
     """One instance of a guest: a QEMU process from start to exit. An incoming one is a migration target or restores a saved image."""
 
-    def __init__(self, guest, host, pid, incoming):
+    def __init__(self, guest, host, pid, incoming, uuid=None):
         self.guest, self.host, self.pid, self.incoming, self.begin, self.end = guest, host, pid, incoming, start_time(pid), None
+        self.uuid, self.kill_began = uuid, None
         self.descriptor = os.pidfd_open(pid)
 
     def poll(self, time):
@@ -39,6 +40,9 @@ class Process:
     def entry(self):
         return {'kind': 'process', 'guest': self.guest, 'host': self.host, 'pid': self.pid, 'incoming': self.incoming,
                 'begin': self.begin, 'end': self.end}
+
+    def kill_entry(self):
+        return {'kind': 'kill', 'guest': self.guest, 'host': self.host, 'pid': self.pid, 'begin': self.kill_began, 'end': self.end}
 
 
 class Boot(Process):
@@ -107,6 +111,7 @@ class Observer(threading.Thread):
             for host in self.hosts:
                 self.poll_boot(host)
                 self.poll_host(host)
+                self.poll_kills(host)
                 self.poll_files('image', host, host.saved_domains())
                 self.poll_files('hook', host, host.in_slow_hook())
             for process in self.processes + self.boots:
@@ -152,14 +157,21 @@ class Observer(threading.Thread):
             if pid not in known:
                 self.add_process(host, pid)
 
+    def poll_kills(self, host):
+        for process in self.processes:
+            if process.host == host.name and process.end is None and process.kill_began is None:
+                since = host.killing_since(process.uuid)
+                if since > process.begin:
+                    process.kill_began = since
+
     def add_process(self, host, pid):
         try:
             with open(f'/proc/{pid}/cmdline', 'rb') as file:
                 argv = file.read().decode(errors='replace').split('\0')
             if '-uuid' in argv:
-                name = self.names.get(argv[argv.index('-uuid') + 1])
-                if name:
-                    self.processes.append(Process(name, host.name, pid, '-incoming' in argv))
+                uuid = argv[argv.index('-uuid') + 1]
+                if uuid in self.names:
+                    self.processes.append(Process(self.names[uuid], host.name, pid, '-incoming' in argv, uuid))
         except (OSError, IndexError):
             pass    # it has ended
 
@@ -199,4 +211,5 @@ class Observer(threading.Thread):
 
     def entries(self):
         return [process.entry() for process in self.processes + self.boots] + self.files + \
+            [process.kill_entry() for process in self.processes if process.kill_began] + \
             [s for heartbeat in self.heartbeats.values() for s in heartbeat.intervals]

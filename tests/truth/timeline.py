@@ -16,6 +16,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     unrelated   guest: no group on any host ever has it
     independent     shared (guests whose boot disk another host may reach): the hosts are not connected
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
+    kill        guest, host, pid: from the moment that a worker has noted its grant to kill that process, until the exit
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
     image       guest, host: its managed save image exists
     hook        guest, host: a libvirt hook of the site sleeps for it

@@ -5,6 +5,7 @@ import contextlib
 import glob
 import os
 import signal
+import struct
 import subprocess
 import threading
 import time
@@ -18,6 +19,9 @@ ENVIRONMENT = ('HOME=/root', 'LANG=C.UTF-8', 'PATH=/usr/local/sbin:/usr/local/bi
 COMMAND_TIMEOUT = 60    # seconds, for a command on a host
 HOOK_MARKERS = '/run/slow-hook'     # see site_hooks.py
 SAVE_DIR = '/var/lib/libvirt/qemu/save'
+INTENT_LOG = '/run/fence-virt-exec/orders'
+INTENT_HEAD = struct.Struct('12s260xI')     # the version and phase of an IntentRecord; see intent-log.h
+INTENT_KILL = b'fence-virt 6', 1
 ACQUIRING = 'define', 'undefine', 'create', 'start', 'restore', 'snapshot-revert'     # undefine precedes define
 
 
@@ -119,6 +123,13 @@ class Host:
         """What `fence-virtctl gate` lists, or will list when the host has booted."""
         return guest.uuid in self.names_in_run('/run/fence-virt-hook/held') or \
             os.path.exists(self.path(f'/var/lib/fence-virt-hook/held/{guest.uuid}'))
+
+    def killing_since(self, uuid):
+        """When a worker last noted that it is killing the domain, or 0 if none is. It does so right after its grant."""
+        with contextlib.suppress(OSError, struct.error), open(f'/proc/{self.leader()}/root{INTENT_LOG}/{uuid}', 'rb') as file:
+            if INTENT_HEAD.unpack(file.read(INTENT_HEAD.size)) == INTENT_KILL:
+                return os.fstat(file.fileno()).st_mtime
+        return 0
 
     def run(self, *command, seconds=COMMAND_TIMEOUT):
         """Runs a command on the host and returns (exit status, output); the status is 124 after a timeout. Like `lab exec`, but avoids the
