@@ -111,7 +111,8 @@ def ends_earlier_start(entries, record, process):
     return any(op['begin'] <= record['begin'] and overlaps(op, process['begin'])
                for op in of(entries, 'operation', guest=record['guest'], name='start')) or \
         any(other['action'] in ('on', 'reboot') and other['result'] in MAY_HAVE_STARTED and other['begin'] <= record['begin'] and
-            process in starts(entries, other) for other in of(entries, 'record', guest=record['guest'], host=record['host']))
+            process in starts(entries, other) + held_restart(entries, other)
+            for other in of(entries, 'record', guest=record['guest'], host=record['host']))
 
 
 def proves_nothing(entries, record, process):

@@ -58,6 +58,7 @@ HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'm
 LATE = ['late deaths', 'unwanted deaths']
 INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
 RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
+HELD = [process(0, 10.5), record(10, 11, 'reboot', 'off-start-failed', reason='The domain is off, and its restart is held')]
 SLOW_ON = [record(6, 14.2, 'on', 'on'), process(14, None)]
 MISTAKEN_KILL = entry('mistaken-kill', 14, 14)
 CALM = entry('calm', 40, 130)
@@ -168,6 +169,10 @@ CASES = {
     'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
     'a guest that is killed after the request has failed': (KILLED_LATE, LATE),
+    'an off that ends the held restart of an earlier reboot': (HELD + [process(14, 15), record(12, 15.1, 'off', 'off-proven')], []),
+    'an off that ends a boot after that held restart': (
+        HELD + [process(11.5, 11.8), op(11.7, 11.8, 'crash', guest='vm'), op(13, 14, 'start', guest='vm'), process(14, 15),
+                record(12.5, 15.1, 'off', 'off-proven')], ['deaths of next runs']),
     'a slow kill that has begun before the request failed': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=0)], []),
     'a kill that has begun after the request failed': (KILLED_SLOWLY + [entry('kill', 12.2, 12.6, pid=0)], LATE),
     'a kill whose beginning is unknown, next to that of another process': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=1)], LATE),
