@@ -154,8 +154,8 @@ reason for a wait to standard error and to syslog. A _monitor_ logs a warning th
 on one node only; to check another, run *fence_virt -o monitor* there.
 
 The agent reads the cluster's delays with *cibadmin*(8): _priority-fencing-delay_, and the longest _pcmk\_delay\_base_, _pcmk\_delay\_max_ and _delay_
-of any fence device. With weak evidence it waits 40 seconds longer than those can last together. With strong evidence it also outlasts a node
-that has weak evidence. The time from the split to its first attempt is added to the last column, up to two minutes.
+of any fence device. Each fencing level but the last counts with the longest timeout. With weak evidence it waits 40 seconds longer than those can last together. With strong evidence it also outlasts a node
+that has weak evidence.
 
 [[ *delays*
 :[ *weak evidence*
@@ -175,6 +175,7 @@ The node then asks in any case, after its own *-w*, so one node survives even if
 - Its network is back. If *crm_simulate*(8) shows that _priority-fencing-delay_ holds this node back, it first gives the other node ten seconds, and
   also the device's delay once the two have rejoined. So after an outage of both nodes, the preferred one still wins. Without that property, a delay of the
   device is repeated, scaled to at most ten seconds.
+  If only the carrier is back, and the gateway is silent, the node waits at least 40 seconds more.
 - The host reports the target as off.
 - Pacemaker is about to give up. The wait ends when the last attempt of _stonith-max-attempts_ begins, or halfway through it if it is the only one.
 
@@ -182,9 +183,15 @@ Pacemaker ends an agent at its timeout, and the next attempt continues the wait 
 wait counts from the split instead, which includes the time of earlier fencing levels. The fencing history shows the earlier attempts as
 failed. With fencing levels, Pacemaker tries the next level after each of them.
 
-The wrong node can still survive in two cases. The attempts may run out too early: with a timeout of 20 seconds, before strong evidence has outlasted
-weak evidence, and with only one or two attempts, even before a healthy node asks. And a node whose network returns while Pacemaker delays its next
-attempt cannot ask until that begins.
+The agent cannot see Pacemaker's count of failures, which lasts until a fence of that target succeeds. After earlier failures, Pacemaker can
+therefore give up during a wait, until its next _cluster-recheck-interval_. _stonith-max-attempts=INFINITY_ prevents that.
+
+The wrong node can still survive in these cases:
+
+- The attempts run out: with a timeout of 20 seconds, before strong evidence has outlasted weak evidence, and with only one or two attempts, even before
+  a healthy node asks.
+- A node's network returns while Pacemaker delays its next attempt, so that it cannot ask yet.
+- The fenced node boots without a network, and fences the survivor in turn. That needs _no-quorum-policy=ignore_, or _wait\_for\_all: 0_ in _corosync.conf_.
 
 The agent does not notice:
 

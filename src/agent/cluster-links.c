@@ -169,13 +169,17 @@ static void find_interface(ClusterLink *link, const struct ifaddrs *all) {
         }
 }
 
-/* A cluster of one node may be meant to run there, as in Debian's default configuration. */
-static bool has_fallen_back(const Address *a) {
+size_t cluster_count_nodes(void) {
         Nodes nodes = {};
 
+        return nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0 ? 0 : nodes.n;
+}
+
+/* A cluster of one node may be meant to run there, as in Debian's default configuration. */
+static bool has_fallen_back(const Address *a) {
         return (a->any.sa_family == AF_INET ? a->ipv4.sin_addr.s_addr == htonl(INADDR_LOOPBACK)
                                             : IN6_IS_ADDR_LOOPBACK(&a->ipv6.sin6_addr)) &&
-               nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 && nodes.n > 1;
+               cluster_count_nodes() > 1;
 }
 
 void cluster_links_read(NetworkFacts *f, const struct ifaddrs *interfaces) {

@@ -11,6 +11,9 @@ bool cluster_is_running(void);
 
 Membership cluster_membership(void);
 
+/* In corosync.conf. 0 if that cannot be read. */
+size_t cluster_count_nodes(void);
+
 /* Fills in the links, with their faults except LINK_PEERS_BLOCKED. Their addresses are those of corosync's sockets, because
  * corosync.conf may have names. There are none if corosync does not run, or anything cannot be read. */
 void cluster_links_read(NetworkFacts *facts, const struct ifaddrs *interfaces);

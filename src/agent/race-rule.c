@@ -6,8 +6,6 @@
 
 /* For a node that is slow, or has to win an election first. */
 #define MARGIN_USEC (40 * USEC_PER_SEC)
-/* The split may also be much older than this fence. */
-#define LAG_MAX_USEC (120 * USEC_PER_SEC)
 /* For a node that has its network back at about the same time. */
 #define HEAD_START_USEC (10 * USEC_PER_SEC)
 
@@ -16,7 +14,8 @@ static uint64_t device_delay(const RaceSettings *s) {
 }
 
 static uint64_t longest_delay(const RaceSettings *s) {
-        return (s->priority_delay + s->agent_delay) * USEC_PER_SEC + device_delay(s);
+        return ((uint64_t) s->priority_delay + s->level_delay + s->agent_delay) * USEC_PER_SEC +
+               device_delay(s);
 }
 
 static uint64_t length_of_wait(const Race *race, Suspicion suspicion) {
@@ -26,11 +25,16 @@ static uint64_t length_of_wait(const Race *race, Suspicion suspicion) {
                 return 0;
         if (race->explicit_sec > 0)
                 return race->explicit_sec * USEC_PER_SEC;
-        if (suspicion == SUSPICION_WEAK)
-                return weak_usec;
-        /* A node with weak evidence is delayed before its wait, and again if that ends between two attempts. Its earlier fencing
-         * levels are then repeated too, and their time is part of this node's lag. */
-        return 2 * weak_usec + delay_usec + min_usec(race->lag_usec, LAG_MAX_USEC);
+        /* A node with weak evidence is delayed before its wait, and again if that ends between two attempts. */
+        return suspicion == SUSPICION_WEAK ? weak_usec : 2 * weak_usec + delay_usec;
+}
+
+/* Longer for a node that Pacemaker has delayed for more of that time. */
+static uint64_t scale_lag(const Race *race, uint64_t delay_usec) {
+        if (delay_usec == 0)
+                return 0;
+        return HEAD_START_USEC / USEC_PER_MSEC * min_usec(race->lag_usec, delay_usec) /
+               (delay_usec / USEC_PER_MSEC);
 }
 
 /* Two nodes that have both lost their network get it back together, when Pacemaker's delays have long passed. They must still ask in the
@@ -38,16 +42,13 @@ static uint64_t length_of_wait(const Race *race, Suspicion suspicion) {
 static uint64_t head_start(const Race *race) {
         const RaceSettings *s = &race->settings;
 
-        if (s->priority_delay == 0)
-                return device_delay(s) == 0
-                               ? 0
-                               : HEAD_START_USEC *
-                                         (min_usec(race->lag_usec, device_delay(s)) / USEC_PER_MSEC) /
-                                         (device_delay(s) / USEC_PER_MSEC);
-        if (!s->prefers_target)
-                return 0;
-        /* The other node has its network, but may be between two attempts. */
-        return HEAD_START_USEC + (race->partition == PARTITION_ALL ? device_delay(s) : 0);
+        if (s->priority_delay == 0 || s->preference == PREFERENCE_UNKNOWN)
+                return scale_lag(race, s->priority_delay * USEC_PER_SEC + device_delay(s));
+        uint64_t usec = scale_lag(race, s->delay_base * USEC_PER_SEC);
+        if (s->preference != PREFERENCE_TARGET)
+                return usec;
+        /* Once it has rejoined, the other node has its network, but it may be between two attempts. */
+        return usec + HEAD_START_USEC + (race->partition == PARTITION_ALL ? device_delay(s) : 0);
 }
 
 /* The last attempt is for the request, or half of it if it is the only one. */
@@ -107,8 +108,11 @@ uint64_t race_end(const Race *race) {
         uint64_t end_usec = race->began_usec + length_of_wait(race, race->suspicion);
 
         assert(race->n_attempts > 0);
-        if (race->improved_usec != 0 && race->improved_usec + head_start(race) > end_usec)
-                end_usec = race->improved_usec + head_start(race);
+        /* A carrier may return to both nodes, and the network only to the other one. */
+        uint64_t after_usec = race->improved_usec + head_start(race) +
+                              (race->suspicion == SUSPICION_NONE ? 0 : MARGIN_USEC);
+        if (race->improved_usec != 0 && after_usec > end_usec)
+                end_usec = after_usec;
         end_usec = min_usec(end_usec, race->began_usec + length_of_wait(race, SUSPICION_STRONG));
         return min_usec(end_usec, latest_end(race));
 }

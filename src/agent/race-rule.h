@@ -23,14 +23,21 @@ typedef enum Suspicion {
         SUSPICION_STRONG,
 } Suspicion;
 
+typedef enum Preference {
+        PREFERENCE_UNKNOWN = 0,
+        PREFERENCE_NOT_TARGET,
+        PREFERENCE_TARGET, /* priority-fencing-delay holds this node back */
+} Preference;
+
 /* The cluster's settings, in seconds. Of a device's parameter, the value that is worst for the race. */
 typedef struct RaceSettings {
         bool are_known; /* otherwise they are assumed */
         unsigned priority_delay, delay_base, delay_max; /* Pacemaker's, before each attempt */
+        unsigned level_delay; /* until all fencing levels but the last have failed */
         unsigned agent_delay;
         unsigned timeout; /* of one attempt */
         unsigned max_attempts;
-        bool prefers_target; /* priority_delay holds this node back */
+        Preference preference;
 } RaceSettings;
 
 /* The longest delays in the vendors' guides, and Pacemaker's defaults. */

@@ -16,7 +16,7 @@
 #define XPATH                                                                                              \
         "/cib/configuration//nvpair[@name='dc-version' or @name='priority-fencing-delay'"                  \
         " or starts-with(@name,'stonith-') or starts-with(@name,'fencing-') or starts-with(@name,'pcmk_')" \
-        " or (@name='delay' and ancestor::*/@class='stonith')]"
+        " or (@name='delay' and ancestor::*/@class='stonith')] | /cib/configuration//fencing-level"
 
 enum { TEXT_SIZE = 1024, DELAY_SEC_MAX = 86400 };
 
@@ -83,7 +83,7 @@ static bool is_option(const char *name, const char *suffix) {
                streq(strchr(name, '-') + 1, suffix);
 }
 
-static void take_pair(RaceSettings *s, const char *name, char *value) {
+static void take_pair(RaceSettings *s, unsigned *longest_timeout, const char *name, char *value) {
         const RaceSettings assumed = RACE_SETTINGS_ASSUMED;
 
         if (streq(name, "priority-fencing-delay"))
@@ -95,9 +95,10 @@ static void take_pair(RaceSettings *s, const char *name, char *value) {
         else if (streq(name, "delay"))
                 raise_to(&s->agent_delay, parse_seconds(value, assumed.delay_max));
         else if (is_option(name, "timeout") || streq(name, "pcmk_reboot_timeout") ||
-                 streq(name, "pcmk_off_timeout"))
+                 streq(name, "pcmk_off_timeout")) {
                 lower_to(&s->timeout, parse_seconds(value, assumed.timeout));
-        else if (is_option(name, "max-attempts"))
+                raise_to(longest_timeout, parse_seconds(value, assumed.timeout));
+        } else if (is_option(name, "max-attempts"))
                 lower_to(&s->max_attempts, parse_seconds(value, assumed.max_attempts));
 }
 
@@ -112,22 +113,36 @@ static bool read_attribute(const char *element, const char *prefix, char ret[sta
         return true;
 }
 
+static unsigned count_levels(const char *xml) {
+        char index[TEXT_SIZE];
+        unsigned seen = 0;
+
+        for (const char *element = xml; (element = strstr(element, "<fencing-level ")); element++)
+                if (read_attribute(element, " index=\"", index))
+                        seen |= 1U << strtoul(index, NULL, 10) % 32;
+        return (unsigned) __builtin_popcount(seen);
+}
+
 RaceSettings race_settings_parse(const char *xml) {
         RaceSettings s = { .are_known = true, .timeout = UINT_MAX, .max_attempts = UINT_MAX };
+        unsigned longest_timeout = RACE_SETTINGS_ASSUMED.timeout;
         char name[TEXT_SIZE], value[TEXT_SIZE];
 
         for (const char *element = xml; (element = strstr(element, "<nvpair ")); element++)
                 if (read_attribute(element, " name=\"", name) && read_attribute(element, " value=\"", value))
-                        take_pair(&s, name, value);
+                        take_pair(&s, &longest_timeout, name, value);
         if (s.timeout == UINT_MAX)
                 s.timeout = RACE_SETTINGS_ASSUMED.timeout;
         if (s.max_attempts == UINT_MAX)
                 s.max_attempts = RACE_SETTINGS_ASSUMED.max_attempts;
+        /* A level that needs the network fails sooner on the node that has lost it. Up to Pacemaker 2.1.5, each repeats the priority's delay. */
+        if (count_levels(xml) > 1)
+                s.level_delay = (count_levels(xml) - 1) * (longest_timeout + s.priority_delay);
         return s;
 }
 
 /* The transition that Pacemaker is executing has the delay of each fence. */
-static bool is_fence_delayed(void) {
+static Preference ask_scheduler(void) {
         static const char attribute[] = "CRM_meta_priority_fencing_delay=\"";
         _cleanup_(subprocess_done) Subprocess scheduler = { "crm_simulate",
                 (const char *const[]){
@@ -135,11 +150,11 @@ static bool is_fence_delayed(void) {
                 .input = "", .deadline_usec = now_monotonic() + QUERY_USEC, .watch = -1 };
 
         if (subprocess_run(&scheduler) != 0)
-                return false;
+                return PREFERENCE_UNKNOWN;
         for (const char *found = scheduler.output; (found = strstr(found, attribute)); found++)
                 if (found[strlen(attribute)] != '0')
-                        return true;
-        return false;
+                        return PREFERENCE_TARGET;
+        return PREFERENCE_NOT_TARGET;
 }
 
 static void query_cib(const void *userdata, size_t index, void *result) {
@@ -151,7 +166,8 @@ static void query_cib(const void *userdata, size_t index, void *result) {
         if (subprocess_run(&cibadmin) != 0)
                 return;
         *settings = race_settings_parse(cibadmin.output);
-        settings->prefers_target = settings->priority_delay > 0 && is_fence_delayed();
+        if (settings->priority_delay > 0)
+                settings->preference = ask_scheduler();
 }
 
 /* In a child, so that no fault of this query can cost the fence. */

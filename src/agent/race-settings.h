@@ -8,6 +8,6 @@
 /* Takes nine seconds at most. RACE_SETTINGS_ASSUMED on any failure. */
 RaceSettings race_settings_read(void);
 
-/* For nvpair elements as cibadmin prints them. If several have one name, as with rules or several devices, the worst value counts. A value
+/* For nvpair and fencing-level elements as cibadmin prints them. If several have one name, as with rules or several devices, the worst value counts. A value
  * that cannot be read counts as the assumed one. */
 RaceSettings race_settings_parse(const char *xml);

@@ -68,8 +68,9 @@ static void store_race(Wait *w) {
 static void look(Wait *w) {
         const NetworkFacts facts = network_facts_gather();
         Isolation seen = isolation_judge(&facts), isolation = isolation_since(&facts, w->race.suspicion);
-        bool needs_partition = isolation == ISOLATION_GATEWAY_SILENT ||
-                               (isolation == ISOLATION_NONE && w->race.settings.prefers_target);
+        bool needs_partition =
+                isolation == ISOLATION_GATEWAY_SILENT ||
+                (isolation == ISOLATION_NONE && w->race.settings.preference == PREFERENCE_TARGET);
         Partition partition = needs_partition ? cluster_partition() : PARTITION_NO_MAJORITY;
 
         race_note_look(&w->race, isolation_suspicion(isolation, partition), partition, now_monotonic());
@@ -151,7 +152,10 @@ void race_warn(void) {
         Isolation isolation = isolation_judge(&facts);
         char evidence[ISOLATION_TEXT_SIZE], message[MESSAGE_SIZE];
 
-        if (isolation == ISOLATION_NONE)
+        /* With more nodes, one that has a majority does not wait for its gateway. */
+        if (isolation_suspicion(isolation, isolation != ISOLATION_NONE && cluster_count_nodes() > 2
+                                                   ? PARTITION_MAJORITY
+                                                   : PARTITION_NO_MAJORITY) == SUSPICION_NONE)
                 return;
         isolation_describe(&facts, isolation, evidence);
         (void) snprintf(message, sizeof(message),

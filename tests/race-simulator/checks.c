@@ -62,13 +62,15 @@ static Verdict judge_lasting_fault(const World *w, const ModelNode *winner, cons
 static bool prefers_active(const World *w) {
         const RaceSettings *s = &w->cluster.settings;
 
-        return w->cluster.n_nodes == 2 && s->priority_delay * SEC > s->delay_max * SEC +
+        return w->cluster.n_nodes == 2 && s->priority_delay * SEC > (s->delay_max + s->level_delay) * SEC +
                                                                             w->nodes[ACTIVE].slow_usec +
                                                                             ELECTION_USEC + REACTION_USEC;
 }
 
 static Verdict judge_ended_outage(const World *w, const ModelNode *winner, const ModelNode *loser) {
         uint64_t repair_usec = world_repair(w, loser);
+        /* A node that cannot ask the scheduler gives a head start by its lag alone. */
+        uint64_t reaction_usec = w->cluster.is_cib_readable ? REACTION_USEC : RECOVERY_USEC;
 
         if (!prefers_active(w) || w->kill.target != ACTIVE || loser->fault >= FAULT_HUNG ||
                 loser->has_dead_gateway || repair_usec == NEVER)
@@ -77,12 +79,13 @@ static Verdict judge_ended_outage(const World *w, const ModelNode *winner, const
         bool is_together = repair_usec == world_repair(w, winner) && !winner->has_dead_gateway &&
                            w->cluster.is_cib_readable && w->kill.had_waited &&
                            winner->race.improved_usec != 0 && !w->kill.was_out_of_attempts;
-        if (w->kill.usec < repair_usec + (is_together ? 0 : REACTION_USEC))
+        if (w->kill.usec < repair_usec + (is_together ? 0 : reaction_usec))
                 return VERDICT_RIGHT;
         /* The nodes have met again before the active one could begin an attempt. No agent has a say in that. */
         if (loser->fencing[w->kill.by].n_attempts == 0)
                 return VERDICT_RIGHT;
-        return was_between_attempts(w, loser, REACTION_USEC) && (!is_together || w->cluster.level_usec > 0)
+        return was_between_attempts(w, loser, reaction_usec) &&
+                               (!is_together || w->cluster.settings.level_delay > 0)
                        ? VERDICT_GAP_BETWEEN_ATTEMPTS
                        : VERDICT_SURVIVOR_CHANGED;
 }

@@ -9,7 +9,7 @@
 
 #define SLOW_USEC   (20 * SEC)
 #define OUTAGE_USEC (400 * SEC) /* longer than any wait */
-#define LEVEL_USEC  (60 * SEC) /* fence_kdump, which Pacemaker tries twice */
+#define LEVEL_SEC   60 /* fence_kdump, which Pacemaker tries twice */
 #define REJOIN_USEC (30 * SEC)
 
 /* Consecutive seeds go through all combinations. */
@@ -52,7 +52,7 @@ static void choose_faults(World *w) {
         /* The wait then counts from the split, and its attempts by the timeout in the CIB. That keeps no order between two nodes that wait. */
         for (ModelNode *node = w->nodes; node < end; node++)
                 node->has_full_run = (lost->fault >= FAULT_HUNG || (node == lost && !is_switch)) &&
-                                     w->cluster.level_usec == 0 && w->cluster.is_cib_readable &&
+                                     w->cluster.settings.level_delay == 0 && w->cluster.is_cib_readable &&
                                      random_percent(w->random, 10);
 }
 
@@ -66,7 +66,7 @@ static void print_violation(const World *w, uint64_t seed, Verdict verdict) {
                 s->delay_max, s->timeout, w->cluster.ignores_quorum ? " no-quorum-policy=ignore" : "",
                 w->cluster.has_old_pacemaker ? ", Pacemaker 2.1.5" : "",
                 w->cluster.is_cib_readable ? "" : ", CIB unreadable");
-        if (w->cluster.level_usec > 0)
+        if (w->cluster.settings.level_delay > 0)
                 puts("  an earlier level fails");
         for (unsigned i = 0; i < w->cluster.n_nodes; i++) {
                 const ModelNode *node = &w->nodes[i];
@@ -90,7 +90,8 @@ static void run_seed(uint64_t seed, uint64_t counts[static _VERDICT_MAX]) {
         w.cluster.n_nodes = random_percent(random, 25) ? 3 : 2;
         w.cluster.is_cib_readable = random_percent(random, 90);
         w.cluster.ignores_quorum = w.cluster.n_nodes == 3 && random_percent(random, 50);
-        w.cluster.level_usec = random_percent(random, 10) ? LEVEL_USEC : 0;
+        w.cluster.settings.level_delay =
+                w.cluster.is_cib_readable && random_percent(random, 10) ? LEVEL_SEC : 0;
         w.cluster.has_old_pacemaker = random_percent(random, 50);
         for (unsigned n = 0; n < 2; n++, w.now_usec += REJOIN_USEC) {
                 choose_faults(&w);

@@ -84,13 +84,16 @@ static void begin_attempt(World *w, ModelNode *node, unsigned target) {
 
         if (is_held_back(w, node, target))
                 delay_sec += s->priority_delay;
+        bool has_network =
+                world_isolation(w, node, w->now_usec) == ISOLATION_NONE || node->fault == FAULT_NONE;
+        delay_sec += has_network ? s->level_delay : random_between(w->random, 0, s->level_delay);
         assert(node->n_queued < ELEMENTSOF(node->queue));
-        node->queue[node->n_queued++] = (Attempt){ target, ++fencing->n_attempts,
-                w->now_usec + w->cluster.level_usec + delay_sec * SEC };
+        node->queue[node->n_queued++] =
+                (Attempt){ target, ++fencing->n_attempts, w->now_usec + delay_sec * SEC };
         fencing->next_usec = NEVER;
         if (w->cluster.has_old_pacemaker)
                 fencing->expiry_usec =
-                        w->now_usec + w->cluster.level_usec + (s->timeout + s->delay_max) * SEC * 12 / 10;
+                        w->now_usec + s->level_delay * SEC + (s->timeout + s->delay_max) * SEC * 12 / 10;
 }
 
 static void end_attempt(World *w, Fencing *fencing, bool has_succeeded) {
@@ -161,7 +164,9 @@ static void look(World *w, ModelNode *node) {
         node->has_race = node->has_race || race->suspicion != SUSPICION_NONE;
         if (node->has_race && w->cluster.is_cib_readable && !race->settings.are_known) {
                 race->settings = w->cluster.settings;
-                race->settings.prefers_target = is_held_back(w, node, node->attempt.target);
+                race->settings.preference = is_held_back(w, node, node->attempt.target)
+                                                    ? PREFERENCE_TARGET
+                                                    : PREFERENCE_NOT_TARGET;
         }
         if (node->has_race && node->has_full_run)
                 race_note_unstored(race);

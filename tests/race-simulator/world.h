@@ -11,7 +11,7 @@
  * - A failed attempt is repeated, up to stonith-max-attempts. When the partitions merge, the attempts under way go on, and no other begins.
  *
  * The host kills the target of the first request that reaches it. The model imitates race-wait.c. An earlier fencing level is a delay of each
- * attempt, and no request fails. */
+ * attempt, which may be shorter without a network, and no request fails. */
 
 #include "../simulator/events.h"
 #include "isolation.h"
@@ -38,7 +38,6 @@ typedef enum Fault {
 typedef struct Cluster {
         unsigned n_nodes;
         RaceSettings settings;
-        uint64_t level_usec; /* until an earlier level has failed */
         bool is_cib_readable, ignores_quorum, has_old_pacemaker;
 } Cluster;
 

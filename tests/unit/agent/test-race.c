@@ -112,6 +112,31 @@ Test(race, after_an_outage_the_delay_of_the_device_keeps_its_order) {
         }
 }
 
+Test(race, a_carrier_that_returns_without_the_network_leaves_the_other_node_time) {
+        Race race = race_with(settings_with("priority-fencing-delay", "15"), 0, SUSPICION_STRONG);
+
+        race_note_look(&race, SUSPICION_WEAK, PARTITION_NO_MAJORITY, NOW_USEC + 70 * USEC_PER_SEC);
+        cr_expect_eq(seconds_of(&race), 110);
+}
+
+Test(race, the_lag_stands_in_for_a_scheduler_that_does_not_answer) {
+        Race race = race_with(settings_with("priority-fencing-delay", "15"), 17, SUSPICION_STRONG);
+
+        race_note_look(&race, SUSPICION_NONE, PARTITION_NO_MAJORITY, NOW_USEC + 20 * USEC_PER_SEC);
+        cr_expect_eq(seconds_of(&race), 30);
+        race.settings.preference = PREFERENCE_NOT_TARGET;
+        cr_expect_eq(seconds_of(&race), 20);
+}
+
+Test(race, each_earlier_level_may_take_the_longest_timeout) {
+        const RaceSettings s = race_settings_parse(
+                "<nvpair name=\"pcmk_off_timeout\" value=\"90\"/>"
+                "<fencing-level index=\"1\" target=\"a\"/><fencing-level index=\"5\" target=\"a\"/>"
+                "<fencing-level index=\"1\" target=\"b\"/>");
+
+        cr_expect_eq(s.level_delay, 90);
+}
+
 Test(race, a_wait_without_a_file_or_a_membership_ends_in_its_attempt) {
         Race race = race_with(race_settings_parse(""), 0, SUSPICION_STRONG);
 
