@@ -53,10 +53,12 @@ BOB_IS_SAVED = [process(0, 21), request(10, 11, 'off', None, by='bob', timeout=8
                 {**heartbeat(1, 10.5, 'saved'), 'guest': 'bob'}]
 FOR_BOB = record(20.5, 21.1, 'off', 'off-proven', by='bob')
 KILLED_LATE = [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')]
+KILLED_SLOWLY = [process(0, 12.6), request(10, 12, 'off', 255, timeout=2), record(10, 12.7, 'off', 'off-proven')]
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'
 LATE = ['late deaths', 'unwanted deaths']
 INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
 RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
+HELD = [process(0, 10.5), record(10, 11, 'reboot', 'off-start-failed', reason='The domain is off, and its restart is held')]
 SLOW_ON = [record(6, 14.2, 'on', 'on'), process(14, None)]
 MISTAKEN_KILL = entry('mistaken-kill', 14, 14)
 CALM = entry('calm', 40, 130)
@@ -167,6 +169,14 @@ CASES = {
     'a guest that is rebooted, and resumes without an admin operation': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
     'a guest that is killed after the request has failed': (KILLED_LATE, LATE),
+    'an off that ends the held restart of an earlier reboot': (HELD + [process(14, 15), record(12, 15.1, 'off', 'off-proven')], []),
+    'an off that ends a boot after that held restart': (
+        HELD + [process(11.5, 11.8), op(11.7, 11.8, 'crash', guest='vm'), op(13, 14, 'start', guest='vm'), process(14, 15),
+                record(12.5, 15.1, 'off', 'off-proven')], ['deaths of next runs']),
+    'a slow kill that has begun before the request failed': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=0)], []),
+    'a kill that has begun after the request failed': (KILLED_SLOWLY + [entry('kill', 12.2, 12.6, pid=0)], LATE),
+    'a kill whose beginning is unknown, next to that of another process': (KILLED_SLOWLY + [entry('kill', 11.9, 12.6, pid=1)], LATE),
+    'a kill that has begun in time, but takes seconds without a fault': (KILLED_LATE + [entry('kill', 11.9, 15, pid=0)], LATE),
     'a guest that is killed late, while libvirtd hung on its host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='a')], []),
     'a guest that is killed late, while libvirtd hung on another host': (KILLED_LATE + [op(9, 14, 'hang_libvirtd', host='b')], LATE),
     'a guest that is killed late, while libvirtd hung on the host that forwarded the request': (
