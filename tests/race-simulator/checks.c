@@ -78,7 +78,8 @@ static Verdict judge_ended_outage(const World *w, const ModelNode *winner, const
         /* After an outage of both, the winner's own repair has let it ask. */
         bool is_together = repair_usec == world_repair(w, winner) && !winner->has_dead_gateway &&
                            w->cluster.is_cib_readable && w->kill.had_waited &&
-                           winner->race.improved_usec != 0 && !w->kill.was_out_of_attempts;
+                           winner->race.improved_usec >= repair_usec &&
+                           winner->race.improved_usec < w->kill.usec && !w->kill.was_out_of_attempts;
         if (w->kill.usec < repair_usec + (is_together ? 0 : reaction_usec))
                 return VERDICT_RIGHT;
         /* The nodes have met again before the active one could begin an attempt. No agent has a say in that. */
