@@ -19,7 +19,7 @@ import sites
 from clients import send_request
 from product import PRODUCT, ROUNDS
 from progress import SPREADS
-from site_hooks import slowed, spare_others
+from site_hooks import LAST_PATH, PATHS, slowed, spare_others
 from sites import RECOVERS, SERVICES, others, wait_for
 from timeline import now
 
@@ -30,6 +30,7 @@ LATE_STARTS = 6     # seconds after the last fault within which a start that sho
 HOOK_MARGIN = 5     # seconds that a refused virsh start may take
 HOLDS_EXITS = 10    # seconds for which a hook holds libvirt up: enough for a reboot
 HOLDS_SWITCHOVER = 4    # seconds for which a migration waits after a request: enough for a kill
+HOLDS_LAUNCH = 6    # seconds for which a hook delays a QEMU that ours has admitted
 EXECUTOR_FAULTS = host_faults.restart_executor, host_faults.kill_executor, host_faults.kill_all, host_faults.kill_workers
 
 
@@ -184,6 +185,23 @@ def late_exit(state, rng):
         admin_ops.send(state, guest, signal.SIGSTOP)
         send_request(state, guest, 'reboot', TIMEOUT, host)
     time.sleep(LATE_STARTS)     # the calm must not begin before that kill
+
+
+def late_launch(state, rng):
+    """An "off" arrives when our hook has admitted the restart of a reboot, and a later hook delays its QEMU."""
+    guest = next(guest for guest in state.guests if not guest.shared)
+    reboot = Reboot(state, rng, guest, [state.home(guest)])
+    host = reboot.host
+
+    def switch_off():
+        if not wait_for(lambda: guest.name in host.in_slow_hook(), TIMEOUT, 0.05):
+            raise TimeoutError(f'libvirt calls no hook for the restart of {guest.name}')
+        reboot.ask('off')
+
+    host.run('cp', PATHS[0], LAST_PATH)
+    with state.logged('slow_hooks', host, status=0, output='start'), slowed(rng, host, ('start',), (HOLDS_LAUNCH,), (LAST_PATH,)):
+        reboot.run(switch_off)
+    host.remove(LAST_PATH)
 
 
 def given_up(state, rng):
@@ -350,7 +368,8 @@ if PRODUCT.links:
     SEQUENCE = slow_start, silent_peer, cold_start, late_exit, fenced_memory, lost_executor, slow_start, migration_outside, wrong_host, \
         silent_peer, fenced_image, lost_operation, slow_start, switchover, double_reboot, given_up
 else:
-    SEQUENCE = late_exit, wrong_host, fenced_memory, lost_operation, fenced_image, slow_start, lost_executor, switchover, double_reboot, given_up
+    SEQUENCE = late_exit, wrong_host, fenced_memory, lost_operation, fenced_image, slow_start, lost_executor, switchover, double_reboot, \
+        given_up, late_launch
 
 
 class Rounds(threading.Thread):

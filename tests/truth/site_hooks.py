@@ -8,6 +8,7 @@ from timeline import now
 from topology import HOOK_MARKERS
 
 PATHS = '/etc/libvirt/hooks/qemu', '/etc/libvirt/hooks/qemu.d/90-site'
+LAST_PATH = '/etc/libvirt/hooks/qemu.d/~site'       # sorts after our hook
 PHASES = 'prepare', 'prepare', 'prepare', 'start', 'release'
 SECONDS = 2, 6, 12, 18, 25
 LOG = '/var/log/slow-hook'
@@ -31,9 +32,9 @@ def spare_others(host):
 
 
 @contextlib.contextmanager
-def slowed(rng, host, phases=PHASES, seconds=SECONDS):
+def slowed(rng, host, phases=PHASES, seconds=SECONDS, paths=PATHS):
     """The hook delays every domain in one phase. Yields the setting as (path, phase, seconds), and then waits for the hooks that sleep."""
-    setting = rng.choice(PATHS), rng.choice(phases), rng.choice(seconds)
+    setting = rng.choice(paths), rng.choice(phases), rng.choice(seconds)
     host.run('sh', '-c', 'mkdir -p $0; echo "$@" >$0/setting', HOOK_MARKERS, *map(str, setting))
     try:
         yield setting
