@@ -132,9 +132,12 @@ def deaths_of_next_runs(entries):
 
 
 def starts(entries, record):
-    """The processes whose start the record may describe."""
+    """The processes whose start the record may describe. libvirt completes a launch even if the record has ended meanwhile."""
+    launches = [launch for launch in of(entries, 'launch', guest=record['guest'], host=record['host'])
+                if record['begin'] < launch['begin'] < record['end']]
     return [process for process in of(entries, 'process', guest=record['guest'], host=record['host'], incoming=False)
-            if record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN]
+            if record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN or
+            any(overlaps(launch, process['begin']) for launch in launches)]
 
 
 def next_process(entries, guest, host, after):

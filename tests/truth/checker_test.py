@@ -170,6 +170,12 @@ CASES = {
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), process(12, None, incoming=True)], ['records without start']),
     'a guest that is killed after the request has failed': (KILLED_LATE, LATE),
     'an off that ends the held restart of an earlier reboot': (HELD + [process(14, 15), record(12, 15.1, 'off', 'off-proven')], []),
+    'an off that ends a restart which libvirt had begun': (
+        [process(0, 10.5), record(10, 11.5, 'reboot', 'off-start-failed'), entry('launch', 11, 14.1), process(14, 15),
+         record(11.2, 15.1, 'off', 'off-proven')], []),
+    'an off that ends a start which libvirt has begun after that reboot': (
+        [process(0, 10.5), record(10, 11.5, 'reboot', 'off-start-failed'), entry('launch', 13, 14.1), process(14, 15),
+         record(11.2, 15.1, 'off', 'off-proven')], ['deaths of next runs', 'starts without record']),
     'an off that ends a boot after that held restart': (
         HELD + [process(11.5, 11.8), op(11.7, 11.8, 'crash', guest='vm'), op(13, 14, 'start', guest='vm'), process(14, 15),
                 record(12.5, 15.1, 'off', 'off-proven')], ['deaths of next runs']),
