@@ -157,6 +157,14 @@ def foreign_results(entries):
             yield request, 'got the result of a status request'
 
 
+def was_undefined_at_launch(entries, process):
+    """The host destroys a guest that is undefined during its restart."""
+    return any(overlaps(launch, process['begin']) and overlaps(op, launch['begin'], launch['end']) and
+               overlaps(op, process['end'] - SETTLED, process['end'])
+               for launch in of(entries, 'launch', guest=process['guest'], host=process['host'])
+               for op in of(entries, 'operation', guest=process['guest']) if op['name'] in ('undefine', 'change_uuid'))
+
+
 def unwanted_deaths(entries):
     """No guest is killed after the last request for it has failed, unless a fault delayed or interrupted an operation already in progress."""
     for process in of(entries, 'process'):
@@ -164,7 +172,8 @@ def unwanted_deaths(entries):
                     if request['action'] in ('off', 'reboot') and process['end'] and request['begin'] < process['end']]
         last = max(requests, key=lambda request: request['end'], default=None)
         if last and last['status'] and last['end'] + MARGIN < process['end'] and not ended_by_others(entries, process) \
-                and not was_still_requested(entries, process, last) and not was_delayed(entries, process, last):
+                and not was_still_requested(entries, process, last) and not was_delayed(entries, process, last) \
+                and not was_undefined_at_launch(entries, process):
             yield process, f'killed {process["end"] - last["end"]:.2f} s after the last request failed'
 
 
