@@ -8,7 +8,7 @@ import math
 
 import identity_rules
 import power_rules
-from availability import CUTS, REJOINS
+from availability import CUTS, REJOINS, SETTLED
 from fence_race import both_die
 from audit import KILLED, MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, start_is_obstructed, starts_without_record, was_delayed, was_still_requested
