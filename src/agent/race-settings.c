@@ -13,10 +13,10 @@
 #define SEPARATORS "; \t"
 
 /* cibadmin fails if nothing matches, and every cluster has a dc-version. Other parameters of a device may be secrets. */
-#define XPATH                                                                                              \
-        "/cib/configuration//nvpair[@name='dc-version' or @name='priority-fencing-delay'"                  \
-        " or starts-with(@name,'stonith-') or starts-with(@name,'fencing-') or starts-with(@name,'pcmk_')" \
-        " or (@name='delay' and ancestor::*/@class='stonith')] | /cib/configuration//fencing-level"
+static const char xpath[] =
+        "/cib/configuration//nvpair[@name='dc-version' or @name='priority-fencing-delay'"
+        " or starts-with(@name,'stonith-') or starts-with(@name,'fencing-') or starts-with(@name,'pcmk_')"
+        " or (@name='delay' and ancestor::*/@class='stonith')] | /cib/configuration//fencing-level";
 
 enum { TEXT_SIZE = 1024, DELAY_SEC_MAX = 86400 };
 
@@ -159,7 +159,7 @@ static Preference ask_scheduler(void) {
 
 static void query_cib(const void *userdata, size_t index, void *result) {
         _cleanup_(subprocess_done) Subprocess cibadmin = { "cibadmin",
-                (const char *const[]){ "cibadmin", "--query", "--xpath", XPATH, NULL }, .input = "",
+                (const char *const[]){ "cibadmin", "--query", "--xpath", xpath, NULL }, .input = "",
                 .deadline_usec = now_monotonic() + QUERY_USEC, .watch = -1 };
         RaceSettings *settings = result;
 

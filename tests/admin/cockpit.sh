@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # tests/lib.sh sets "top" and "scratch"
 # Helpers for the Cockpit page, on top of tests/cluster/site.sh.
 #
 #   cockpit_up HOST...   starts Cockpit, for the user admin, who may use sudo
