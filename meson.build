@@ -3,13 +3,17 @@ project('fence-virt', 'c',
         version: '0.8.0',
         license: 'LGPL-2.1-or-later',
         meson_version: '>= 0.63.3',
-        default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=debugoptimized',
+        default_options: ['warning_level=2', 'buildtype=debugoptimized',
                           'b_pie=true', 'b_ndebug=false', 'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var', 'libexecdir=lib'])
 
 cc = meson.get_compiler('c')
-add_project_arguments('-D_GNU_SOURCE', language: 'c')
+if not cc.version().version_compare(cc.get_id() == 'clang' ? '>= 22' : '>= 16')
+        error('fence-virt needs GCC 16 or clang 22. On Debian 12 and 13, install clang-22 and run: CC=clang-22 meson setup BUILD')
+endif
+# Not c_std=, since the meson of Debian 12 does not know C23.
+add_project_arguments('-std=gnu23', '-D_GNU_SOURCE', language: 'c')
 add_project_arguments(cc.get_supported_arguments(
-        '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wold-style-definition', '-Wvla',
+        '-Wshadow', '-Wmissing-prototypes', '-Wold-style-definition', '-Wvla',
         '-Wundef', '-Wpointer-arith', '-Wwrite-strings', '-Wformat=2', '-Wformat-nonliteral', '-Wnull-dereference',
         '-Wimplicit-fallthrough', '-Wlogical-op', '-Wduplicated-cond', '-Wdate-time', '-Wstrict-aliasing=2',
         '-Wno-unused-parameter', '-Wno-missing-field-initializers',
@@ -27,7 +31,7 @@ if get_option('b_sanitize') != 'none'
 endif
 if get_option('fuzz')
         if cc.get_id() != 'clang'
-                error('fuzz targets are for libFuzzer: CC=clang meson setup -Dfuzz=true -Db_sanitize=address,undefined -Db_lundef=false')
+                error('fuzz targets are for libFuzzer: CC=clang-22 meson setup -Dfuzz=true -Db_sanitize=address,undefined -Db_lundef=false')
         endif
         # instrument the libraries too, so that libFuzzer gets coverage from them
         add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')

@@ -13,7 +13,7 @@ License:        LGPL-2.1-or-later
 URL:            https://fence-virt.org
 Source0:        fence-virt-%{version}.tar.gz
 
-BuildRequires:  gcc
+BuildRequires:  gcc >= 16
 BuildRequires:  make
 BuildRequires:  meson >= 0.63.3
 BuildRequires:  pkgconfig(json-c)

@@ -58,7 +58,7 @@ typedef struct Membership {
 } Membership;
 
 /* A node's wait, for whichever nodes it has lost. */
-typedef struct Race {
+typedef struct Race { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         RaceSettings settings;
         unsigned explicit_sec; /* the length of the wait; 0: from the settings */
         uint64_t membership; /* when the agent last asked, or the wait began */

@@ -12,7 +12,7 @@
 
 /* --- cancelling on exit --- */
 
-static _Noreturn void wait_for_parent(const CancelOnExit *helper, int parent, int fd) {
+[[noreturn]] static void wait_for_parent(const CancelOnExit *helper, int parent, int fd) {
         static const int signals[] = { SIGHUP, SIGINT, SIGTERM };
         char unneeded;
 

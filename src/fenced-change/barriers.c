@@ -82,7 +82,7 @@ int barrier_writeback(const RecordedDisk *disk) {
 /* "In flight" leaves out the requests that wait for a path, or in the scheduler. Our read waits with those, and an error shows as well that
  * the queue moves. A write that changes its path is not in flight for a moment, so one pass may miss it. */
 int barrier_device_idle(const RecordedDisk *disk) {
-        _Alignas(SECTOR_SIZE_MAX) char sector[SECTOR_SIZE_MAX];
+        alignas(SECTOR_SIZE_MAX) char sector[SECTOR_SIZE_MAX];
         _cleanup_close_ int fd = open_device(disk, O_DIRECT);
         int r = barrier_writeback(disk);
 

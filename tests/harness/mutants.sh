@@ -8,10 +8,12 @@
 . "$top/tests/harness/parallel.sh"
 flags=() libraries=()
 original=$scratch/original
+compiler=$("$top/tools/compiler")
 
 simulator_compile() { # DIRECTORY SOURCE...: links these and the objects that are there already
-        (cd "$1" && printf '%s\0' "${@:2}" | xargs -0 -n 1 -P "$(nproc)" cc -std=gnu17 -D_GNU_SOURCE -O2 -ffunction-sections -I"$original" "${flags[@]}" -c &&
-                cc -Wl,--gc-sections -o simulator ./*.o "${libraries[@]}")
+        (cd "$1" && printf '%s\0' "${@:2}" |
+                xargs -0 -n 1 -P "$(nproc)" "$compiler" -std=gnu23 -D_GNU_SOURCE -O2 -ffunction-sections -I"$original" "${flags[@]}" -c &&
+                "$compiler" -Wl,--gc-sections -o simulator ./*.o "${libraries[@]}")
 }
 
 simulator_build() {

@@ -72,7 +72,7 @@ static RunnerCase suite_of(const RunnerCase *c) {
         return (RunnerCase){};
 }
 
-static _Noreturn void run_case(Run *run) {
+[[noreturn]] static void run_case(Run *run) {
         RunnerCase *c = &run->what, suite = suite_of(c);
 
         current = run;

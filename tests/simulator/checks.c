@@ -71,7 +71,7 @@ static bool could_run(World *w, const Host *h, const Host *peer, Domain *d) {
 
         if (d->disks && !(d->disks & 1U << peer->number))
                 return false;
-        for (definition.name = 0; definition.name < VARIANTS; definition.name++)
+        for (definition.name = 0; definition.name < (uint8_t) VARIANTS; definition.name++)
                 if ((may_rename || definition.name == d->definitions[peer->number].name) &&
                         is_known_as(h, d->uuids[definition.uuid], d->names[definition.name]) &&
                         (has_process(d, peer->number) || gate_admits(w, peer, d, &definition)))

@@ -204,7 +204,7 @@ typedef struct Intent {
 } Intent;
 
 /* Times are those of the world. Only records, progress and leases use the host's clock. A fault lasts until its *_until. */
-typedef struct Host {
+typedef struct Host { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         struct World *world;
         unsigned index;
         bool is_up;
@@ -372,7 +372,7 @@ const char *gap_text(Gap gap);
 /* The most violations that it may excuse in so many runs. */
 uint64_t gap_limit(Gap gap, uint64_t n_runs);
 /* Returns the gap as a set, for the attempt or the record that it belongs to. */
-Gaps gap_enter(const Host *h, Gap gap) __attribute__((warn_unused_result));
+[[nodiscard]] Gaps gap_enter(const Host *h, Gap gap);
 /* For the attempt that the starter is preparing, or that libvirt has yet to launch. */
 void gap_enter_attempt(Host *h, Gap gap);
 /* One of these gaps that excuses the violation, or -1. */

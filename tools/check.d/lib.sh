@@ -6,6 +6,7 @@ set -euo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$top"
 export LAB_TAG=${LAB_TAG:-chk}
+compiler=$(tools/compiler)
 
 build_targets() { # DIRECTORY
         ninja -C "$1" build.ninja && ninja -C "$1" -t targets all | cut -d : -f 1 | grep -xE "${targets:-all}" | xargs ninja -C "$1"
@@ -18,6 +19,7 @@ has_werror() { # DIRECTORY
 # What meson reads only when it sets a build up, and ninja does not watch.
 describe_toolchain() {
         echo "${CFLAGS:-} | ${CPPFLAGS:-} | ${LDFLAGS:-}"
+        "$compiler" --version
         dpkg-query -W 'gcc*' 'clang*' binutils meson '*-dev' 2>/dev/null || :
 }
 
@@ -47,7 +49,7 @@ build() {
 
 # -g1 is enough for a backtrace, and much quicker to compile and link.
 build_gcc() {
-        CC=gcc build gcc -Dtests=enabled -Ddebug=false -Dc_args=-g1
+        CC=$compiler build gcc -Dtests=enabled -Ddebug=false -Dc_args=-g1
 }
 
 # Without the unit tests, which take most of the time.
@@ -56,7 +58,7 @@ build_programs() {
 }
 
 build_sanitize() {
-        CC=clang CC_LD=lld build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
+        CC=clang-22 CC_LD=lld build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
 lint_files() { # LINTER [OPTION...]: checks the files named on standard input, except those that have passed with the same inputs
@@ -66,7 +68,7 @@ lint_files() { # LINTER [OPTION...]: checks the files named on standard input, e
 # clang_tidy_files [OPTION...]: checks the files named on standard input; needs build_sanitize. tidy-exempt lists the tests that predate
 # this check.
 clang_tidy_files() {
-        { grep -vxFf tools/check.d/tidy-exempt || :; } | lint_files clang-tidy --quiet -p build-check/sanitize "$@"
+        { grep -vxFf tools/check.d/tidy-exempt || :; } | lint_files clang-tidy-22 --quiet -p build-check/sanitize "$@"
 }
 
 clang_tidy() { # [OPTION...]

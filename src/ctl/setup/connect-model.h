@@ -69,7 +69,7 @@ typedef struct ConnectPlan {
         size_t key_host; /* the host that has the key, or makes it */
 } ConnectPlan;
 
-#define FOR_EACH_HOST(h, p) for (__typeof__ (&*(p)->hosts)(h) = (p)->hosts; (h) < (p)->hosts + (p)->n; (h)++)
+#define FOR_EACH_HOST(h, p) for (typeof (&*(p)->hosts)(h) = (p)->hosts; (h) < (p)->hosts + (p)->n; (h)++)
 
 /* Parses [USER@]HOST[=ADDRESS], which it cuts up and borrows. Returns NULL, or an error message that the caller frees. */
 char *connect_plan_add_host(ConnectPlan *p, char *argument, Wish wish);

@@ -3,8 +3,6 @@
 
 /* "host NAME power-off" and "power-on". These return the exit status. */
 
-#include <stdbool.h>
-
 typedef struct SwitchOptions {
         bool json, force, confirmed;
 } SwitchOptions;

@@ -25,7 +25,7 @@ _printf_(1, 2) static void say(const char *format, ...) {
                 log_notice("%s", text);
 }
 
-static _Noreturn void print_notices(uint64_t limit_usec, const char *what) {
+[[noreturn]] static void print_notices(uint64_t limit_usec, const char *what) {
         sleep_usec(FIRST_SEC * USEC_PER_SEC);
         if (limit_usec > 0)
                 say("Waiting up to %" PRIu64 " s for %s.", (limit_usec + USEC_PER_SEC - 1) / USEC_PER_SEC,

@@ -19,4 +19,4 @@ void waiting_done(Waiting *w);
 
 /* Until the end of the block. */
 #define WAITING_FOR(...) \
-        __attribute__((unused)) _cleanup_(waiting_done) Waiting waiting = waiting_begin(__VA_ARGS__)
+        [[maybe_unused]] _cleanup_(waiting_done) Waiting waiting = waiting_begin(__VA_ARGS__)

@@ -115,7 +115,7 @@ static Table make_hosts(const Health *h, bool is_incident) {
 
 /* --- the first lines --- */
 
-/* Takes the strings. */
+/* NOLINTNEXTLINE(readability-non-const-parameter): it takes the strings, and frees them later */
 static void add_line(Screen *s, LineKind kind, char *text, char *command) {
         s->lines = must(array_grow(s->lines, s->n_lines, sizeof(*s->lines)));
         s->lines[s->n_lines++] = (ScreenLine){ kind, text, command };

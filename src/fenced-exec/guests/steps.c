@@ -12,7 +12,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-_Static_assert(
+static_assert(
         (int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
 
 void guests_init(Guests *guests, Dispatcher *dispatcher, const char *callback) {

@@ -31,7 +31,7 @@
 enum { POLKIT_UNUSABLE_SEC = 60 };
 
 /* Set during open_through_helper(), because connect() has no parameter for it. */
-static _Thread_local int *helper_fd;
+static thread_local int *helper_fd;
 
 /* Returns the connected socket or a negative errno; -EACCES if fenced-change is unavailable. */
 static int ask_helper(const ChangeRequest *request) {

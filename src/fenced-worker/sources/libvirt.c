@@ -165,8 +165,11 @@ static Lookup take_domain(Observer *o) {
         COPY_STRING(o->name, name);
         libvirt_labels(o->job, o->domain, o->labels);
         if (o->intent) {
+                /* libvirt casts it back. Compilers accept a cast from this one type to any function. */
+                void (*callback)(void) = (void (*)(void)) on_lifecycle;
+
                 o->watch = virConnectDomainEventRegisterAny(o->libvirt->connection, o->domain,
-                        VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(on_lifecycle), o, NULL);
+                        VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(callback), o, NULL);
                 o->facts.events.are_unsupported = o->watch < 0;
         }
         return LOOKUP_FOUND;

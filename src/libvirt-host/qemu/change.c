@@ -349,8 +349,7 @@ ChangeReply change_domain(
                 destroy_await(uuid);
         bool may_outlast_fence =
                 context->handler.exited && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
-        _cleanup_close_ __attribute__((unused)) int announcement =
-                may_outlast_fence ? destroy_announce(uuid) : -1;
+        [[maybe_unused]] _cleanup_close_ int announcement = may_outlast_fence ? destroy_announce(uuid) : -1;
         _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid);
         if (!domain) {
                 ChangeReply reply = change_libvirt_failed();

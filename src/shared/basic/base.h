@@ -4,7 +4,6 @@
 /* Basic macros, clocks, strings, arrays and cleanup helpers. A variable with a cleanup attribute owns its value; TAKE() moves it. */
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

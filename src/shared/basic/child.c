@@ -8,7 +8,6 @@
 #include <assert.h>
 #include <limits.h>
 #include <signal.h>
-#include <stdalign.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 

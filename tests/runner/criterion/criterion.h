@@ -4,7 +4,6 @@
 /* The part of Criterion's interface that tests/unit uses, for processors that Criterion does not support. */
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,7 +23,7 @@ typedef struct RunnerCase {
 void runner_add(RunnerCase c);
 void runner_fail(const char *file, int line, const char *condition, const char *format, ...)
         __attribute__((format(printf, 4, 5)));
-_Noreturn void runner_end_case(void);
+[[noreturn]] void runner_end_case(void);
 
 #define RUNNER_AT_START(id) __attribute__((constructor)) static void runner_add_##id(void)
 

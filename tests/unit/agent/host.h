@@ -24,7 +24,7 @@ typedef struct FakeHost {
 #define FAKE_HOST(...) ((FakeHost){ .auth = HASH_SHA256, .cut = SIZE_MAX, .flip = SIZE_MAX, __VA_ARGS__ })
 
 /* Speaks over fd and ends the process. The exit status is 0 if the guest sent the right bytes. */
-_Noreturn void fake_host_speak(int fd, const FakeHost *h);
+[[noreturn]] void fake_host_speak(int fd, const FakeHost *h);
 
 /* Runs fake_host_speak() in a child process, which closes `other` first. `other` may be -1. */
 int fake_host_start(int fd, int other, const FakeHost *h);

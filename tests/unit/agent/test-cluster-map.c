@@ -20,12 +20,12 @@ Test(cluster_map, a_node_has_the_name_of_pacemaker_and_the_address_of_corosync) 
 
         cr_assert_eq(map.n, 3);
         cr_expect_str_eq(map.nodes[0].name, "node1");
-        cr_expect_str_eq(address_format(&map.nodes[0].address).text, "10.0.0.1");
+        cr_expect(streq(address_format(&map.nodes[0].address).text, "10.0.0.1"));
         cr_expect(map.nodes[0].has_joined && !map.nodes[0].is_self);
         cr_expect_str_eq(map.nodes[1].name, "node2.example.com");
         cr_expect(map.nodes[1].is_self && map.nodes[1].address.any.sa_family == AF_UNSPEC);
         cr_expect_str_empty(map.nodes[2].name);
-        cr_expect_str_eq(address_format(&map.nodes[2].address).text, "fd00::3");
+        cr_expect(streq(address_format(&map.nodes[2].address).text, "fd00::3"));
         cr_expect_not(map.nodes[2].has_joined);
 }
 

@@ -24,7 +24,7 @@ typedef struct Script {
         size_t n_late;
 } Script;
 
-static _Noreturn void play(int fd, const Script *s) {
+[[noreturn]] static void play(int fd, const Script *s) {
         uint64_t deadline = now_monotonic() + 60 * USEC_PER_SEC;
         static const Action expected[] = { ACTION_NULL, ACTION_NULL, ACTION_OFF };
         uint8_t frame[WIRE_SERIAL_SIZE], reply[WIRE_SERIAL_REPLY_SIZE];

@@ -249,7 +249,7 @@ Test(orphans, a_server_that_keeps_the_connection_open_is_recorded_as_stalled) {
 }
 
 Test(orphans, a_stalled_server_is_recorded_without_any_orphan) {
-        _cleanup_close_ __attribute__((unused)) int listener = listen_at(SERVER);
+        [[maybe_unused]] _cleanup_close_ int listener = listen_at(SERVER);
         RecordedDisk stalled;
 
         cr_expect_eq(end(SERVER), 1);
@@ -272,7 +272,7 @@ static int ask_server(void) {
 }
 
 Test(orphans, a_stalled_server_has_not_answered_although_its_kernel_accepts) {
-        _cleanup_close_ __attribute__((unused)) int listener = listen_at(SERVER);
+        [[maybe_unused]] _cleanup_close_ int listener = listen_at(SERVER);
 
         cr_expect_eq(ask_server(), 0);
         cr_expect_eq(end(SERVER), 1, "the question has left an orphan");

@@ -57,17 +57,17 @@ Test(devices, their_files_are_found_and_read) {
         golden_install_tree("device-1/samples", DEVICES);
 
         Learned l = learned_load(&ipmi, 51);
-        cr_expect_str_eq(address_format(&l.device).text, "10.78.0.112");
+        cr_expect(streq(address_format(&l.device).text, "10.78.0.112"));
         cr_expect(streq(l.cipher, "17") && !l.system[0]);
         cr_assert_eq(l.n_targets, 2);
-        cr_expect_str_eq(address_format(&l.targets[0].address).text, SAMPLE_ADDRESS);
+        cr_expect(streq(address_format(&l.targets[0].address).text, SAMPLE_ADDRESS));
         cr_expect(l.targets[0].has_mac && streq(l.targets[0].interface, "eth0"));
         cr_expect_arr_eq(&l.targets[0].mac, &sample_mac, sizeof(sample_mac));
-        cr_expect_str_eq(address_format(&l.targets[1].address).text, "2001:db8::12");
+        cr_expect(streq(address_format(&l.targets[1].address).text, "2001:db8::12"));
         cr_expect(!l.targets[1].has_mac && !l.targets[1].interface[0]);
 
         l = learned_load(&redfish, UINT64_MAX);
-        cr_expect_str_eq(address_format(&l.device).text, "2001:db8::112");
+        cr_expect(streq(address_format(&l.device).text, "2001:db8::112"));
         cr_expect(streq(l.system, SYSTEM) && !l.cipher[0] && l.n_targets == 0);
 
         l = learned_load(&outlet, 53);

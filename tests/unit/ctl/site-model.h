@@ -41,8 +41,7 @@ typedef struct World {
         const char *context; /* for the messages */
 } World;
 
-#define EACH(m, w) \
-        for (__typeof__ (&*(w)->machines)(m) = (w)->machines; (m) < (w)->machines + MACHINES; (m)++)
+#define EACH(m, w) for (typeof (&*(w)->machines)(m) = (w)->machines; (m) < (w)->machines + MACHINES; (m)++)
 #define REQUIRE(w, condition, what)                                     \
         do {                                                            \
                 if (!(condition))                                       \

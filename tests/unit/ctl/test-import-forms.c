@@ -11,7 +11,7 @@
 #define BOM    "\xef\xbb\xbf"
 #define DAEMON "fence_virtd { listener = \"serial\"; backend = \"libvirt\"; }\n"
 
-_Static_assert(
+static_assert(
         (int) IMPORT_GROUPS_MAX == (int) POLICY_GROUPS_MAX, "import must refuse what the executor refuses");
 
 static void expect_valid_groups(const Plan *plan) {

@@ -106,7 +106,7 @@ static void lack(MissingKind kind) {
 }
 
 static void list_domains(const char *name) {
-        static _Alignas(DomainProbe) char memory[sizeof(DomainProbe) + sizeof(ProbedDomain)];
+        static alignas(DomainProbe) char memory[sizeof(DomainProbe) + sizeof(ProbedDomain)];
         DomainProbe *probe = (void *) memory;
 
         probe->n = 1;

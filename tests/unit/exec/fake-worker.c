@@ -71,7 +71,7 @@ static WorkerEvent event_for(const WorkerJob *j, WorkerEventKind kind, WorkerRes
 }
 
 /* Exits with the executor, which may have died before prctl(). */
-static _Noreturn void hang(void) {
+[[noreturn]] static void hang(void) {
         char byte;
 
         while (recv(WORKER_FD, &byte, 1, 0) > 0)

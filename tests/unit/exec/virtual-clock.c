@@ -18,7 +18,7 @@
 /* The clock is ahead of the kernel's, so that no timerfd expires. */
 #define AHEAD_USEC (3600 * USEC_PER_SEC)
 
-static _Thread_local uint64_t virtual_usec; /* 0: the clock is real */
+static thread_local uint64_t virtual_usec; /* 0: the clock is real */
 
 __attribute__((visibility("default"))) int clock_gettime(clockid_t clock_id, struct timespec *tp) {
         if (virtual_usec == 0 || (clock_id != CLOCK_MONOTONIC && clock_id != CLOCK_BOOTTIME))
@@ -39,11 +39,11 @@ static bool has_child(void) {
 }
 
 int sd_event_run(sd_event *e, uint64_t usec) {
-        static __typeof__(sd_event_run) *run;
+        static typeof(sd_event_run) *run;
         uint64_t begin_usec = virtual_usec;
 
         if (!run)
-                run = (__typeof__(run)) dlsym(RTLD_NEXT, "sd_event_run");
+                run = (typeof(run)) dlsym(RTLD_NEXT, "sd_event_run");
         if (virtual_usec == 0)
                 return run(e, usec);
         for (;;) {

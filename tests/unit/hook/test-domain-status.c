@@ -93,7 +93,7 @@ Test(domain_status, distinguishes_a_start_from_an_incoming_migration) {
 
                 cr_expect_eq(status_start_kind(&s), table[i].want, "%s", table[i].what);
         }
-        cr_expect_str_eq(parse("state='paused'", JOB("async='snapshot'")).job_id, "1797494972524");
+        cr_expect(streq(parse("state='paused'", JOB("async='snapshot'")).job_id, "1797494972524"));
 }
 
 Test(domain_status, shows_whether_a_migration_was_settled) {

@@ -57,14 +57,14 @@ typedef struct Daemon {
         int pidfd, relative; /* pidfds */
 } Daemon;
 
-static _Noreturn void report_and_stay(int fd) {
+[[noreturn]] static void report_and_stay(int fd) {
         pid_t pid = getpid();
 
         (void) close(lifeline[1]);
         _exit(write(fd, &pid, sizeof(pid)) < 0 || read(lifeline[0], &pid, 1) < 0);
 }
 
-static _Noreturn void run_daemon(const char *pid_file, Family family, int own, int relative) {
+[[noreturn]] static void run_daemon(const char *pid_file, Family family, int own, int relative) {
         struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_len = 1 };
         int fd = open(scratch_path(pid_file), O_WRONLY | O_CREAT | O_TRUNC, 0644);
 

@@ -227,7 +227,7 @@ Test(hook_state, the_report_names_a_script_that_runs_after_ours) {
         scratch_write("libvirt/hooks/qemu.d/40", "", 0, 0755);
         scratch_write("libvirt/hooks/qemu.d/README", "", 0, 0644);
         scratch_mkdir("libvirt/hooks/qemu.d/old");
-        cr_expect_str_empty(publish().later_script);
+        cr_expect(streq(publish().later_script, ""));
 
         scratch_write("libvirt/hooks/qemu.d/60", "", 0, 0755);
         const HookReport report = publish();

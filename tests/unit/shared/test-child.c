@@ -25,7 +25,7 @@ static void add_index(const void *userdata, size_t index, void *result) {
         *(size_t *) result += *(const size_t *) userdata + index;
 }
 
-static _Noreturn void block(const void *userdata, size_t index, void *result) {
+[[noreturn]] static void block(const void *userdata, size_t index, void *result) {
         for (;;)
                 (void) pause();
 }

@@ -106,7 +106,6 @@ class Vectors:
         return """/* Made from tests/data/vectors by vectors-to-header.py. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -123,8 +123,8 @@ static bool is_replaced(const Group *g, const HealthMember *member, const Findin
 static bool is_free_node(const Group *g, const char *name, const HealthMember *corrected) {
         bool is_free = host_map_is_plain(name);
 
-        for (const HealthMember *other = g->members; other < g->members + g->n; other++)
-                is_free = is_free && (other == corrected || !has_node(other, name));
+        for (size_t i = 0; i < g->n; i++)
+                is_free = is_free && (&g->members[i] == corrected || !has_node(&g->members[i], name));
         FOR_EACH_WRONG_NODE(seen, g->f)
         is_free = is_free && strcasecmp(seen->subject, name) != 0;
         return is_free;

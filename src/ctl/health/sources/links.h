@@ -2,7 +2,6 @@
 #pragma once
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* True if the file, /proc/net/igmp, lists this group for the interface. */

@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
-static _Thread_local pid_t helper; /* Criterion has threads that poll, too */
+static thread_local pid_t helper; /* Criterion has threads that poll, too */
 static unsigned n_polls;
 
 static void wait_for_exit(pid_t pid) {
