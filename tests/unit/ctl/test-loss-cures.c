@@ -123,6 +123,7 @@ static void follow(const World *w, Machine *m, const ScreenLine *action) {
         bool hangs = m->condition == HANGS || m->condition == IS_FROZEN;
 
         cr_assert(action->command, "%s", action->text);
+        cr_assert(has_majority(w) || !strstr(action->command, "power-off"), "that needs a majority");
         if (m->condition == IN_MAINTENANCE && streq(action->command, "fence-virtctl maintenance --end"))
                 m->condition = IN_SERVICE;
         if (hangs && strstr(action->text, "switch it off") &&

@@ -67,6 +67,10 @@ size_t executor_count_hosts_lost(const ExecutorFacts *e) {
         return n;
 }
 
+bool executor_has_majority(const ExecutorFacts *e) {
+        return e->n_hosts == 2 || 2 * executor_count_hosts_up(e) > e->n_hosts;
+}
+
 bool executor_has_lost_all_peers(const ExecutorFacts *e) {
         for (size_t i = 1; i < e->n_hosts; i++)
                 if (!health_host_is_lost(&e->hosts[i]) && e->hosts[i].silence != SILENCE_MAINTENANCE)

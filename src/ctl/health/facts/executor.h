@@ -205,6 +205,8 @@ const HealthGroup *executor_find_group(const ExecutorFacts *e, const char *name)
 const SiteVerdict *executor_find_verdict(const ExecutorFacts *e, const char *host);
 size_t executor_count_hosts_up(const ExecutorFacts *e);
 size_t executor_count_hosts_lost(const ExecutorFacts *e);
+/* As the executor counts it: one of two hosts is a majority. */
+bool executor_has_majority(const ExecutorFacts *e);
 /* It has lost a peer, and no other is up or counts as down. */
 bool executor_has_lost_all_peers(const ExecutorFacts *e);
 

@@ -78,8 +78,10 @@ static ProblemKey key_for_outlook(const HealthHost *host) {
                                                   : PROBLEM_PEER_UNREACHABLE_SILENT;
 }
 
-/* An outlet says nothing about a hang, but can end it. */
-static bool can_switch_off(const HealthHost *host) {
+/* An outlet says nothing about a hang, but can end it. Without a majority, power-off is refused, and its "off" would not count. */
+static bool can_switch_off(const HostFacts *f, const HealthHost *host) {
+        if (!executor_has_majority(&f->executor))
+                return false;
         for (size_t i = 0; host && i < host->n_devices; i++)
                 if (host->devices[i].state != POWER_DEVICE_FAILING &&
                         host->devices[i].state != POWER_DEVICE_DISABLED)
@@ -112,7 +114,7 @@ static const char *find_check(ProblemKey key) {
 void lost_peer_explain(const HostFacts *f, Problem *p) {
         const HealthHost *host = executor_find_peer(&f->executor, p->subject);
         _cleanup_free_ char *word = shell_quote(p->subject),
-                            *how = can_switch_off(host)
+                            *how = can_switch_off(f, host)
                                            ? text_format(" with \"fence-virtctl host %s power-off%s\"", word,
                                                      options_of_power_off(f, host))
                                            : NULL;
