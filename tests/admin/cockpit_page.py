@@ -320,7 +320,7 @@ def host_loss():
         page.await_refresh()
         headlines.add((page.text("#verdict h2"), "Blocked:" in page.text("#verdict")))
     page.check("the headline does not flicker", lambda: len({(*words_of(text), blocked) for text, blocked in headlines}) == 1)
-    page.has_history("host loss", "unreachable.*kvm2 did not answer")
+    page.has_history("host loss", r"unreachable\s+\(\d+\s+times.*kvm2")
     page.browser.set_window_size(500, 1000)
     page.check("a narrow window needs no horizontal scrolling",
                lambda: page.browser.execute_script("return innerWidth <= 500 && document.body.scrollWidth <= innerWidth"))
