@@ -159,7 +159,8 @@ _confirm-off_, _unknown_, _forget_
 	An operator has given that command of *fence-virtctl host*, with the result _done_.
 
 _pause_
-	The pause of the power-off on this host, or on a connected peer, has _begun_, was _ended_, or has _expired_.
+	The pause of the power-off on this host, or on a connected peer, has _begun_, was _ended_, or has _expired_. A host that is cut off
+	misses the events of its peers; *fence-virtctl history --all-hosts* has them.
 
 *FENCE_USER* is the operator: the user who has called sudo or logged in, or else root. Root can forge it.
 

@@ -79,7 +79,10 @@ static bool is_in_a_problem(const Problems *all, const char *text) {
 /* For a host that is lost already, only what will happen by itself; its problem says what a person must do. NULL if there is nothing to say. */
 static char *format_outlook(const Health *h, const HealthHost *host) {
         bool is_away = host->state == PEER_DOWN || host->state == PEER_MAINTENANCE;
-        bool is_left_to_person = host->state == PEER_UNRESPONSIVE && host->if_lost == IF_LOST_NEEDS_PERSON;
+        bool is_left_to_person =
+                host->state == PEER_UNRESPONSIVE &&
+                (host->if_lost == IF_LOST_NEEDS_PERSON || host->silence == SILENCE_NO_EXECUTOR ||
+                        host->silence == SILENCE_CONNECTED || host->silence == SILENCE_ANSWERS);
         HealthHost shown = *host;
 
         if (!*host->switching && (is_away || is_left_to_person))
@@ -135,10 +138,11 @@ static void add_incident(Screen *s, const Health *h, const Problem *p) {
         }
         add_action(s, p, p->ends_by_itself ? LINE_WAIT : LINE_NEEDS_PERSON);
         for (size_t i = 0; i < h->problems.n; i++) {
-                const Problem *waiting = h->problems.list[i];
+                const Problem *fence = h->problems.list[i];
 
-                if (waiting->kind == PROBLEM_FENCE_WAITING)
-                        add_line(s, LINE_BLOCKED, problem_title(waiting->summary, waiting->host), NULL);
+                if (fence->kind == PROBLEM_FENCE_WAITING ||
+                        (fence->kind == PROBLEM_LAST_FENCE_FAILED && fence != p))
+                        add_line(s, LINE_BLOCKED, problem_title(fence->summary, fence->host), NULL);
         }
 }
 

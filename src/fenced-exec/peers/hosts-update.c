@@ -298,8 +298,10 @@ static void set_remedy(Peer *p, const HostState *h) {
                         "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s confirm-off",
                         word);
         else if (h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
-                set_silence(p, "no-executor",
-                        "If it only votes, add it to VotingOnly=. Otherwise, on %s, run: systemctl enable --now fence-virt-cluster.socket",
+                set_silence(p, "no-executor", "%s %s, run: systemctl enable --now fence-virt-cluster.socket",
+                        host_has_reported(h)
+                                ? "Start fence-virt there. If that does not help, its own status has the cause. On"
+                                : "If it only votes, add it to VotingOnly=. Otherwise, on",
                         word);
         else if (power_probe_was(h, PROBE_ANSWERED, now))
                 set_silence(p, "answers",

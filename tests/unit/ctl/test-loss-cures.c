@@ -82,7 +82,7 @@ static void describe_peer(const World *w, const Machine *m) {
 }
 
 static void describe(const World *w) {
-        static WaitingFence fence = { "web1", "reboot", "web2", WAIT_ANSWER, "answer", "kvm2", 1, "noon" };
+        static WaitingFence fence = { "web1", "reboot", "web2", WAIT_ANSWER, "answer", "kvm2", NOW, "noon" };
 
         fixture_set_up();
         (void) connect_peer(BACKEND_CLUSTER, PEER_DOWN);
@@ -196,6 +196,17 @@ Test(loss_cures, no_host_is_blamed_before_corosync_has_noticed_the_loss) {
 
         cr_expect(starts_with(incident_find(&h.problems)->cure, "wait"));
         cr_expect_null(problems_find(&h.problems, PROBLEM_HOST_ISOLATED, NULL));
+        fixture_tear_down();
+}
+
+Test(loss_cures, a_device_that_has_failed_to_switch_is_not_offered_again) {
+        describe(&(World){ { { "kvm2", HANGS } }, 1, WORKING });
+        fixture.hosts[1].switching = "off";
+        fixture.hosts[1].switch_error = "No BMC answers";
+        _cleanup_(health_clear) Health h = judge();
+
+        cr_expect_not_null(
+                strstr(incident_find(&h.problems)->action, "fence-virtctl host kvm2 confirm-off"));
         fixture_tear_down();
 }
 

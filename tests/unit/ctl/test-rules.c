@@ -404,6 +404,13 @@ FINDS(a_host_with_power_that_needs_a_person_says_why, PROBLEM_PEER_UNREACHABLE_S
         kvm2->why = "its TurnSec= differs from this host's")
 FINDS(a_connected_peer_is_not_to_be_confirmed, PROBLEM_PEER_UNREACHABLE_CONNECTED, FAILS, "wait half a minute",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_CONNECTED)
+FINDS(a_connected_peer_that_stays_silent_needs_a_person, PROBLEM_PEER_UNREACHABLE_STUCK, FAILS, "restart fence-virt.target",
+        static WaitingFence fence = { "web1", "reboot", "web2", WAIT_ANSWER, "answer", "kvm2", 1, "noon" };
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_CONNECTED; f->executor.waiting = &fence; f->executor.n_waiting = 1)
+FINDS(a_down_peer_has_a_power_device, PROBLEM_PEER_DOWN_DEVICE, WARNS, "kvm2 is down",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_DOWN); kvm2->n_devices = 1;
+        kvm2->devices[0] = (HealthDevice){ "fence_ipmilan", POWER_DEVICE_WORKING, "", .state_text = "working" };
+        add_finding(PROBLEM_PEER_DOWN, "kvm2", "off", ""))
 FINDS(a_peer_is_being_switched_on, PROBLEM_PEER_DOWN_SWITCHING, WARNS, "wait: it is being switched on",
         connect_peer(BACKEND_CLUSTER, PEER_DOWN)->switching = "on"; add_finding(PROBLEM_PEER_DOWN, "kvm2", "off", ""))
 FINDS(corosync_hangs, PROBLEM_COROSYNC_STOPPED_HUNG, FAILS, "KILL", connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->cluster.corosync_hangs = true)

@@ -158,10 +158,13 @@ const char *facts_attempt_target(const HostFacts *f, const FenceAttempt *attempt
 
 bool facts_are_in_maintenance(const HostFacts *f) {
         const UnitState *corosync = facts_unit(f, UNIT_COROSYNC);
+        uint64_t since_usec = f->executor.maintenance.since_usec;
 
-        /* A start of corosync was meant to end it. With Restart=, one that keeps failing stays "activating". */
-        if ((corosync->activity == UNIT_FAILED || corosync->activity == UNIT_ACTIVATING) &&
-                corosync->tried_usec > f->executor.maintenance.since_usec)
+        /* A start of corosync was meant to end it. One that keeps failing stays "activating", and one whose dependency fails "inactive". */
+        bool has_not_started = corosync->activity == UNIT_FAILED || corosync->activity == UNIT_ACTIVATING ||
+                               (corosync->activity == UNIT_INACTIVE && since_usec != 0);
+
+        if (has_not_started && corosync->tried_usec > since_usec)
                 return false;
         /* Only the executor ends the record, and with a broker it is that of a shutdown. */
         bool is_current = facts_have_answer(f) ? f->executor.backend == BACKEND_CLUSTER

@@ -85,7 +85,7 @@ typedef struct UnitState { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         UnitActivity activity;
         bool is_enabled;
         uint64_t active_since_usec; /* its last start in this boot (CLOCK_REALTIME), or 0 */
-        uint64_t tried_usec; /* likewise, whether it has succeeded or not */
+        uint64_t tried_usec; /* likewise, whether it has succeeded or not. A boot tries each enabled unit */
         int error; /* the last ERRNO= of a service */
         ListenAddress address; /* of a socket; see unit_query_address(). The port is 0 if there is none */
         const char *program; /* of the first ExecStart=, or NULL */

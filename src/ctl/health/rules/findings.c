@@ -39,7 +39,9 @@ static ProblemKey key_for_down(const HostFacts *f, const Finding *finding) {
                 return PROBLEM_PEER_DOWN_EXPIRES;
         if (host && streq(host->switching, "on") && !*host->switch_error)
                 return PROBLEM_PEER_DOWN_SWITCHING;
-        return host && host->state == PEER_MAINTENANCE ? PROBLEM_PEER_DOWN_MAINTENANCE : PROBLEM_PEER_DOWN;
+        if (host && host->state == PEER_MAINTENANCE)
+                return PROBLEM_PEER_DOWN_MAINTENANCE;
+        return lost_peer_has_usable_device(host) ? PROBLEM_PEER_DOWN_DEVICE : PROBLEM_PEER_DOWN;
 }
 
 static ProblemKey key_for(const HostFacts *f, const Finding *finding) {

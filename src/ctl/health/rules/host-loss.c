@@ -14,6 +14,8 @@ char *health_host_outlook(const HealthHost *host) {
                 [IF_LOST_PACEMAKER] = "Pacemaker fences it",
         };
 
+        if (*host->switching && *host->switch_error)
+                return text_format("the attempts to switch it %s fail", host->switching);
         if (*host->switching)
                 return text_format(
                         "it is being switched %s", streq(host->switching, "on") ? "on again" : "off");

@@ -26,11 +26,12 @@ static const Problem *find_lost_host(const Problems *all) {
 
 const Problem *incident_find(const Problems *all) {
         const Problem *silent = find_on_any_host(all, PROBLEM_PEER_UNREACHABLE),
-                      *waiting = find_on_any_host(all, PROBLEM_FENCE_WAITING);
+                      *blocked = find_on_any_host(all, PROBLEM_FENCE_WAITING)
+                                         ?: find_on_any_host(all, PROBLEM_LAST_FENCE_FAILED);
 
         if (silent)
                 return silent->root ?: silent;
-        if (waiting)
-                return waiting->root ?: find_first_failure(all) ?: waiting;
+        if (blocked)
+                return blocked->root ?: find_first_failure(all) ?: blocked;
         return find_lost_host(all);
 }

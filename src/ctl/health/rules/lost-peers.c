@@ -3,6 +3,9 @@
 #include "health/rules/lost-peers.h"
 #include "util/output.h"
 
+/* By then, corosync or the broker has noticed a loss, and systemd has restarted an executor that hangs. */
+#define NOTICE_USEC (60 * USEC_PER_SEC)
+
 /* fenced-amqp tells systemd why it has no connection. */
 static ProblemKey key_for_broker(const HostFacts *f) {
         switch (facts_unit(f, UNIT_AMQP_SERVICE)->error) {
@@ -60,10 +63,18 @@ bool lost_peers_include_running_one(const HostFacts *f) {
         return false;
 }
 
+static bool has_waited_too_long(const HostFacts *f) {
+        for (size_t i = 0; i < f->executor.n_waiting; i++)
+                if (f->executor.waiting[i].since_usec + NOTICE_USEC < f->now_usec)
+                        return true;
+        return false;
+}
+
 /* By the outlook that the table of the hosts prints. A person acts only if nothing else will. */
-static ProblemKey key_for_outlook(const HealthHost *host) {
+static ProblemKey key_for_outlook(const HostFacts *f, const HealthHost *host) {
         if (host->silence == SILENCE_CONNECTED)
-                return PROBLEM_PEER_UNREACHABLE_CONNECTED;
+                return has_waited_too_long(f) ? PROBLEM_PEER_UNREACHABLE_STUCK
+                                              : PROBLEM_PEER_UNREACHABLE_CONNECTED;
         if (host->silence == SILENCE_ANSWERS)
                 return PROBLEM_PEER_UNREACHABLE_RUNNING;
         if (host->silence != SILENCE_SILENT && host->silence != SILENCE_HAS_POWER)
@@ -78,15 +89,19 @@ static ProblemKey key_for_outlook(const HealthHost *host) {
                                                   : PROBLEM_PEER_UNREACHABLE_SILENT;
 }
 
-/* An outlet says nothing about a hang, but can end it. Without a majority, power-off is refused, and its "off" would not count. */
-static bool can_switch_off(const HostFacts *f, const HealthHost *host) {
-        if (!executor_has_majority(&f->executor))
+bool lost_peer_has_usable_device(const HealthHost *host) {
+        if (!host || *host->switch_error)
                 return false;
-        for (size_t i = 0; host && i < host->n_devices; i++)
+        for (size_t i = 0; i < host->n_devices; i++)
                 if (host->devices[i].state != POWER_DEVICE_FAILING &&
                         host->devices[i].state != POWER_DEVICE_DISABLED)
                         return true;
         return false;
+}
+
+/* An outlet says nothing about a hang, but can end it. Without a majority, power-off is refused, and its "off" would not count. */
+static bool can_switch_off(const HostFacts *f, const HealthHost *host) {
+        return executor_has_majority(&f->executor) && lost_peer_has_usable_device(host);
 }
 
 /* Without corosync's membership, power-off takes an answer to the probe for a sign of service. */
@@ -96,16 +111,18 @@ static const char *options_of_power_off(const HostFacts *f, const HealthHost *ho
 }
 
 /* What to do on a host that does not hang after all. NULL if it certainly does not, or no person is needed. */
-static const char *find_check(ProblemKey key) {
-        switch (key) {
+static char *format_check(const Problem *p) {
+        switch (p->key) {
         case PROBLEM_PEER_UNREACHABLE_HAS_POWER:
         case PROBLEM_PEER_UNREACHABLE_STAYS_ON:
         case PROBLEM_PEER_UNREACHABLE_SILENT:
         case PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE:
-                return "repair the network between the hosts";
+                return text_format(
+                        "if you can log in to %s, repair the network between the hosts", p->subject);
         case PROBLEM_PEER_UNREACHABLE_RUNNING:
         case PROBLEM_PEER_UNREACHABLE_NO_COROSYNC:
-                return "see what fence-virtctl says there";
+                return text_format(
+                        "the kernel of %s runs. If you can log in, see its own status", p->subject);
         default:
                 return NULL;
         }
@@ -119,8 +136,8 @@ void lost_peer_explain(const HostFacts *f, Problem *p) {
                                                      options_of_power_off(f, host))
                                            : NULL;
 
-        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN)
-                problem_amend(p, key_for_outlook(host), "host", f->executor.host, "how", how, "evidence",
+        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(f, host) != PROBLEM_UNKNOWN)
+                problem_amend(p, key_for_outlook(f, host), "host", f->executor.host, "how", how, "evidence",
                         "it answers the probe");
         if (host && host->if_lost == IF_LOST_NEEDS_PERSON && *host->why) {
                 if (p->key == PROBLEM_PEER_UNREACHABLE_SILENT)
@@ -136,9 +153,10 @@ void lost_peer_explain(const HostFacts *f, Problem *p) {
                         problem_amend(p, key, "port", DECIMAL(f->cluster.port), "host", f->executor.host,
                                 "evidence", peer->evidence, "how", how);
         }
-        if (find_check(p->key) && how)
-                problem_amend(p, PROBLEM_ANY_HANG_DEVICE, "check", find_check(p->key), "force",
-                        options_of_power_off(f, host));
-        else if (find_check(p->key))
-                problem_amend(p, PROBLEM_ANY_HANG_BY_HAND, "check", find_check(p->key));
+        _cleanup_free_ char *check = format_check(p);
+        if (check && how)
+                problem_amend(
+                        p, PROBLEM_ANY_HANG_DEVICE, "check", check, "force", options_of_power_off(f, host));
+        else if (check)
+                problem_amend(p, PROBLEM_ANY_HANG_BY_HAND, "check", check);
 }

@@ -86,6 +86,15 @@ static void read_helper(Gathering *g) {
         g->facts.systemd.is_helper_masked = unit_query_state(g->bus, instance).load == UNIT_MASKED;
 }
 
+/* A unit whose dependency has failed has never left "inactive". */
+static void read_start_attempt(Gathering *g) {
+        UnitState *corosync = load_unit(g, UNIT_COROSYNC);
+
+        corosync->tried_usec = unit_query_time(g->bus, COROSYNC_UNIT, "InactiveExitTimestamp");
+        if (corosync->tried_usec == 0 && corosync->is_enabled)
+                corosync->tried_usec = unit_query_time(g->bus, "sysinit.target", "InactiveExitTimestamp");
+}
+
 /* The rules of every scope need these. */
 static void read_causes_of_findings(Gathering *g) {
         const ExecutorFacts *e = &g->facts.executor;
@@ -98,8 +107,7 @@ static void read_causes_of_findings(Gathering *g) {
         if (e->backend == BACKEND_AMQP && executor_find_finding(e, PROBLEM_PEER_UNREACHABLE, NULL))
                 read_service(g, UNIT_AMQP_SERVICE);
         if (e->maintenance.stage != MAINTENANCE_NONE)
-                load_unit(g, UNIT_COROSYNC)->tried_usec =
-                        unit_query_time(g->bus, COROSYNC_UNIT, "InactiveExitTimestamp");
+                read_start_attempt(g);
 }
 
 void gather_units(Gathering *g) {
