@@ -319,6 +319,7 @@ def host_loss():
     for _ in range(4):
         page.await_refresh()
         headlines.add((page.text("#verdict h2"), "Blocked:" in page.text("#verdict")))
+    page.difference = f", and has shown {headlines!r}"
     page.check("the headline does not flicker", lambda: len({(*words_of(text), blocked) for text, blocked in headlines}) == 1)
     page.has_history("host loss", r"unreachable\s+\(\d+\s+times.*kvm2")
     page.browser.set_window_size(500, 1000)

@@ -91,7 +91,7 @@ static void read_start_attempt(Gathering *g) {
         UnitState *corosync = load_unit(g, UNIT_COROSYNC);
 
         corosync->tried_usec = unit_query_time(g->bus, COROSYNC_UNIT, "InactiveExitTimestamp");
-        if (corosync->tried_usec == 0 && corosync->is_enabled)
+        if (corosync->tried_usec == 0 && unit_query_is_enabled(g->bus, COROSYNC_UNIT))
                 corosync->tried_usec = unit_query_time(g->bus, "sysinit.target", "InactiveExitTimestamp");
 }
 
