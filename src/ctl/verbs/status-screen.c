@@ -137,11 +137,11 @@ static void add_incident(Screen *s, const Health *h, const Problem *p) {
                 add_line(s, LINE_INCIDENT, text_format("%s.", title), NULL);
         }
         add_action(s, p, p->ends_by_itself ? LINE_WAIT : LINE_NEEDS_PERSON);
+        ProblemKey kind = incident_blocked_kind(&h->problems);
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *fence = h->problems.list[i];
 
-                if (fence->kind == PROBLEM_FENCE_WAITING ||
-                        (fence->kind == PROBLEM_LAST_FENCE_FAILED && fence != p))
+                if (fence->kind == kind && (kind == PROBLEM_FENCE_WAITING || fence != p))
                         add_line(s, LINE_BLOCKED, problem_title(fence->summary, fence->host), NULL);
         }
 }

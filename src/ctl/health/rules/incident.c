@@ -24,10 +24,14 @@ static const Problem *find_lost_host(const Problems *all) {
         return NULL;
 }
 
+ProblemKey incident_blocked_kind(const Problems *all) {
+        return find_on_any_host(all, PROBLEM_FENCE_WAITING) ? PROBLEM_FENCE_WAITING
+                                                            : PROBLEM_LAST_FENCE_FAILED;
+}
+
 const Problem *incident_find(const Problems *all) {
         const Problem *silent = find_on_any_host(all, PROBLEM_PEER_UNREACHABLE),
-                      *blocked = find_on_any_host(all, PROBLEM_FENCE_WAITING)
-                                         ?: find_on_any_host(all, PROBLEM_LAST_FENCE_FAILED);
+                      *blocked = find_on_any_host(all, incident_blocked_kind(all));
 
         if (silent)
                 return silent->root ?: silent;

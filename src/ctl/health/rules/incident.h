@@ -7,3 +7,6 @@
 
 /* NULL at any other time. It follows from no other problem. */
 const Problem *incident_find(const Problems *all);
+
+/* The kind of the problems that show a blocked cluster: fences that wait, or between two attempts those that have failed. */
+ProblemKey incident_blocked_kind(const Problems *all);
