@@ -110,7 +110,7 @@ _$NO\_COLOR_ is set.
 	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
 	Files on a file server are not examined for this, and networks and pools only by root.
 
-	While a fence waits or has failed, or a host is lost, the lines after the verdict say what to do: _This needs you_, with one command, or _No action
+	While a fence waits, the cause of a failed one lasts, or a host is lost, the lines after the verdict say what to do: _This needs you_, with one command, or _No action
 	needed_. Each such fence follows, after _Blocked:_. The tables then leave out what another loss would do.
 
 	```

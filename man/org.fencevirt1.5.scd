@@ -51,7 +51,8 @@ _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (it
 configuration, in microseconds since the epoch), _starter_ (the unit that it needs for
 starts) and _gate_ (_open_, _closed_, or
 empty). With peers, it also has _hosts.N.if_lost_, _.reason_, _.needs_device_ (the remedy is a power device),
-_.switching_ and _.switch_error_ (of its last attempt), and for each power device _hosts.N.devices.M.agent_, _.state_,
+_.switching_, _.switch_error_ (of its last attempt), _.device_failed_ (since the loss, or at the last power-off),
+and for each power device _hosts.N.devices.M.agent_, _.state_,
 _.may_power_off_, _.tested_, _.needs_test_ and _.reason_. N is 0 for this host, and counts _peers_
 from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _hosts.N.silence_ says
 what is known about a peer if it does not answer: _wrong-key_, _incompatible_ (its peer protocol version), _own-transport_ (this host is not in the cluster), _connected_,

@@ -3,7 +3,6 @@
 #include "verbs/status-screen.h"
 #include "health/host-views.h"
 #include "health/rules/incident.h"
-#include "journal/history-news.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -30,12 +29,6 @@ static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
         return buffer;
 }
 
-static uint64_t time_of_last_fence(const ExecutorFacts *e, const HealthMember *member, uint64_t usec) {
-        for (size_t i = 0; i < e->n_verdicts; i++)
-                usec = history_news_fenced(e->verdicts[i].document, member->uuid, usec);
-        return usec;
-}
-
 static Table make_members(const Health *h, const MemberHistory *history, bool is_incident) {
         static const char
                 *const heading[] = { "GROUP", "GUEST", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
@@ -49,7 +42,7 @@ static Table make_members(const Health *h, const MemberHistory *history, bool is
         for (size_t i = 0; i < h->n_members; i++) {
                 const HealthMember *member = &h->members[i];
                 uint64_t fenced_usec =
-                        time_of_last_fence(&h->facts->executor, member, history[i].fenced_usec);
+                        executor_last_fence(&h->facts->executor, member->uuid, history[i].fenced_usec);
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
                 table_add_row(&table,
@@ -141,7 +134,7 @@ static void add_incident(Screen *s, const Health *h, const Problem *p) {
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *fence = h->problems.list[i];
 
-                if (fence->kind == kind && (kind == PROBLEM_FENCE_WAITING || fence != p))
+                if (fence->kind == kind && (kind == PROBLEM_FENCE_WAITING || fence->root == p))
                         add_line(s, LINE_BLOCKED, problem_title(fence->summary, fence->host), NULL);
         }
 }

@@ -540,6 +540,7 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node, const ch
         put_property_of(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
         put_property_of(h, prefix, "switching", outlook.switching);
         put_property_of(h, prefix, "switch_error", outlook.switch_error);
+        put_property_of(h, prefix, "device_failed", outlook.has_device_failed ? "yes" : "no");
         for (size_t i = 0; i < outlook.n_devices; i++) {
                 (void) snprintf(prefix, sizeof(prefix), "hosts.%u.devices.%zu", number, i);
                 put_property_of(h, prefix, "agent", outlook.devices[i].agent);

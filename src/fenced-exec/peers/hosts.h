@@ -110,6 +110,7 @@ typedef struct LossOutlook {
         DeviceHealth devices[POWER_DEVICES_MAX];
         const char *switching; /* "off" or "on" while this host repeats that command; else "" */
         const char *switch_error; /* why its last attempt has failed, or "" */
+        bool has_device_failed; /* since the loss, or it has refused the last power-off */
 } LossOutlook;
 
 /* node: INVENTORY_LOCAL for this host, which is judged by what its peers have said. */

@@ -210,6 +210,27 @@ Test(loss_cures, a_device_that_has_failed_to_switch_is_not_offered_again) {
         fixture_tear_down();
 }
 
+Test(loss_cures, nor_is_one_that_has_lost_its_power_too) {
+        describe(&(World){ { { "kvm2", HAS_NO_POWER } }, 1, WORKING });
+        fixture.hosts[1].if_lost = IF_LOST_NEEDS_PERSON;
+        fixture.hosts[1].has_device_failed = true;
+        _cleanup_(health_clear) Health h = judge();
+
+        cr_expect_not_null(
+                strstr(incident_find(&h.problems)->action, "fence-virtctl host kvm2 confirm-off"));
+        fixture_tear_down();
+}
+
+Test(loss_cures, a_failed_fence_comes_first_only_while_its_cause_lasts) {
+        Problem cause = { .kind = PROBLEM_GROUPS_DIFFER, .severity = SEVERITY_FAIL },
+                failed = { .kind = PROBLEM_LAST_FENCE_FAILED, .severity = SEVERITY_WARN };
+        const Problems all = { .list = (Problem *[]){ &cause, &failed }, .n = 2 };
+
+        cr_expect_null(incident_find(&all));
+        failed.root = &cause;
+        cr_expect_eq(incident_find(&all), &cause);
+}
+
 Test(loss_cures, a_lost_host_that_runs_comes_before_one_in_maintenance) {
         describe(&(World){ { { "kvm2", IN_MAINTENANCE }, { "kvm3", HANGS } }, 2 });
         f->cluster.lost = &(LostPeer){ "kvm3", .evidence = "it answers" };

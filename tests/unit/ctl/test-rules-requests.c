@@ -122,6 +122,11 @@ FINDS(that_key_asks_for_a_node, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Sour
         SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_NODE, "node2"); r->uuid = "";
         r->key = "default")
 FINDS_NOTHING(the_next_attempt_has_succeeded, fence(web1, web2); fail_attempt())
+FINDS_NOTHING(
+        another_host_has_fenced_the_target, fail_attempt(); connect_peer(BACKEND_CLUSTER, PEER_UP);
+        add_verdict("kvm2",
+                "{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{},'history':{'fenced':{'" WEB2
+                "':9000000000000000}}}"))
 FINDS_NOTHING(the_requester_has_lost_the_split, fence(web2, web1); fail_attempt())
 FINDS_NOTHING(the_requester_has_rebooted, fail_attempt(); web1->domain.files.log.start_usec = NOW)
 FINDS_NOTHING(the_domain_exists_now, see(REQUEST_SERVED, FENCE_CAUSE_NOT_FOUND, "web2"))

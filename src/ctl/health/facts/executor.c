@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "health/facts/executor.h"
+#include "journal/history-news.h"
 #include "util/output.h"
 
 const char *const power_device_state_names[_POWER_DEVICE_STATE_MAX] = {
@@ -49,6 +50,12 @@ const SiteVerdict *executor_find_verdict(const ExecutorFacts *e, const char *hos
                 if (streq(e->verdicts[i].host, host))
                         return &e->verdicts[i];
         return NULL;
+}
+
+uint64_t executor_last_fence(const ExecutorFacts *e, const char *uuid, uint64_t usec) {
+        for (size_t i = 0; i < e->n_verdicts; i++)
+                usec = history_news_fenced(e->verdicts[i].document, uuid, usec);
+        return usec;
 }
 
 size_t executor_count_hosts_up(const ExecutorFacts *e) {

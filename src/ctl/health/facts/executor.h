@@ -100,6 +100,7 @@ typedef struct HealthHost { /* NOLINT(clang-analyzer-optin.performance.Padding):
         size_t n_devices;
         const char *switching; /* "off" or "on" while this host repeats that command; else "" */
         const char *switch_error; /* of its last attempt, or "" */
+        bool has_device_failed; /* since the loss, or it has refused the last power-off */
         Silence silence;
         const char *state_text, *if_lost_text;
         HealthAnswer ready; /* by its own examination. Only in a Health */
@@ -203,6 +204,8 @@ const Finding *executor_find_finding(const ExecutorFacts *e, ProblemKey kind, co
 const HealthHost *executor_find_peer(const ExecutorFacts *e, const char *name);
 const HealthGroup *executor_find_group(const ExecutorFacts *e, const char *name);
 const SiteVerdict *executor_find_verdict(const ExecutorFacts *e, const char *host);
+/* The later of `usec` and the last fence of that domain that a peer has reported. */
+uint64_t executor_last_fence(const ExecutorFacts *e, const char *uuid, uint64_t usec);
 size_t executor_count_hosts_up(const ExecutorFacts *e);
 size_t executor_count_hosts_lost(const ExecutorFacts *e);
 /* As the executor counts it: one of two hosts is a majority. */

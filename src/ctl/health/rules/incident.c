@@ -29,13 +29,24 @@ ProblemKey incident_blocked_kind(const Problems *all) {
                                                             : PROBLEM_LAST_FENCE_FAILED;
 }
 
+/* A failed attempt whose cause has gone blocks nothing, although its warning stays until the next fence. */
+static const Problem *find_cause_of_failed_fence(const Problems *all) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+
+                if (p->kind == PROBLEM_LAST_FENCE_FAILED && (p->root || p->severity == SEVERITY_FAIL))
+                        return p->root ?: p;
+        }
+        return NULL;
+}
+
 const Problem *incident_find(const Problems *all) {
         const Problem *silent = find_on_any_host(all, PROBLEM_PEER_UNREACHABLE),
-                      *blocked = find_on_any_host(all, incident_blocked_kind(all));
+                      *waiting = find_on_any_host(all, PROBLEM_FENCE_WAITING);
 
         if (silent)
                 return silent->root ?: silent;
-        if (blocked)
-                return blocked->root ?: find_first_failure(all) ?: blocked;
-        return find_lost_host(all);
+        if (waiting)
+                return waiting->root ?: find_first_failure(all) ?: waiting;
+        return find_cause_of_failed_fence(all) ?: find_lost_host(all);
 }

@@ -63,9 +63,10 @@ bool lost_peers_include_running_one(const HostFacts *f) {
         return false;
 }
 
-static bool has_waited_too_long(const HostFacts *f) {
+static bool has_waited_too_long(const HostFacts *f, const HealthHost *host) {
         for (size_t i = 0; i < f->executor.n_waiting; i++)
-                if (f->executor.waiting[i].since_usec + NOTICE_USEC < f->now_usec)
+                if (streq(f->executor.waiting[i].backend, host->name) &&
+                        f->executor.waiting[i].since_usec + NOTICE_USEC < f->now_usec)
                         return true;
         return false;
 }
@@ -73,8 +74,8 @@ static bool has_waited_too_long(const HostFacts *f) {
 /* By the outlook that the table of the hosts prints. A person acts only if nothing else will. */
 static ProblemKey key_for_outlook(const HostFacts *f, const HealthHost *host) {
         if (host->silence == SILENCE_CONNECTED)
-                return has_waited_too_long(f) ? PROBLEM_PEER_UNREACHABLE_STUCK
-                                              : PROBLEM_PEER_UNREACHABLE_CONNECTED;
+                return has_waited_too_long(f, host) ? PROBLEM_PEER_UNREACHABLE_STUCK
+                                                    : PROBLEM_PEER_UNREACHABLE_CONNECTED;
         if (host->silence == SILENCE_ANSWERS)
                 return PROBLEM_PEER_UNREACHABLE_RUNNING;
         if (host->silence != SILENCE_SILENT && host->silence != SILENCE_HAS_POWER)
@@ -90,7 +91,7 @@ static ProblemKey key_for_outlook(const HostFacts *f, const HealthHost *host) {
 }
 
 bool lost_peer_has_usable_device(const HealthHost *host) {
-        if (!host || *host->switch_error)
+        if (!host || *host->switch_error || host->has_device_failed)
                 return false;
         for (size_t i = 0; i < host->n_devices; i++)
                 if (host->devices[i].state != POWER_DEVICE_FAILING &&

@@ -17,5 +17,5 @@ void lost_peer_explain(const HostFacts *f, Problem *p);
 
 bool lost_peers_include_running_one(const HostFacts *f);
 
-/* False once a command of the device has failed. The host may be NULL. */
+/* False once the device has failed. The host may be NULL. */
 bool lost_peer_has_usable_device(const HealthHost *host);

@@ -249,6 +249,9 @@ static bool has_failed_attempt(const HostFacts *f, const SeenRequest *request) {
         if (target && *target->uuid && request->cause == FENCE_CAUSE_NOT_FOUND &&
                 target->answer.fenceable == HEALTH_YES)
                 return false;
+        /* Pacemaker has tried the next node, which has asked another host. */
+        if (target && executor_last_fence(&f->executor, target->uuid, 0) > request->arrival_usec)
+                return false;
         return request->end_usec > f->executor.loaded_usec &&
                !was_followed_by_fence(f, request, request->target_uuid);
 }

@@ -82,6 +82,7 @@ static HealthHost read_host(const ReplyReader *r, size_t number, const char *nam
                 .needs_device = answer_of(find_property(r, prefix, "needs_device")) == HEALTH_YES,
                 .switching = find_property(r, prefix, "switching"),
                 .switch_error = find_property(r, prefix, "switch_error"),
+                .has_device_failed = answer_of(find_property(r, prefix, "device_failed")) == HEALTH_YES,
                 .silence = (Silence) find_word(
                         silences, _SILENCE_MAX, find_property(r, prefix, "silence"), SILENCE_OTHER),
                 .state_text = state,

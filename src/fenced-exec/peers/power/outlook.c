@@ -168,6 +168,9 @@ LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node) {
                 return outlook;
         WantedPower wanted = peer_state(p)->power.wanted;
         outlook.n_devices = peer_device_health(p, outlook.devices);
+        outlook.has_device_failed = find_failure_since_loss(p);
+        FOR_EACH_PEER_DEVICE(device, p)
+                outlook.has_device_failed |= device_state(device)->has_refused;
         if (wanted == WANT_OFF || wanted == WANT_ON) {
                 outlook.switching = wanted == WANT_ON ? "on" : "off";
                 outlook.switch_error = p->control->switch_error;
