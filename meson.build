@@ -19,6 +19,8 @@ add_project_arguments(cc.get_supported_arguments(
         '-Wno-unused-parameter', '-Wno-missing-field-initializers',
         '-fstack-protector-strong', '-fstack-clash-protection', '-fcf-protection', '-fno-common',
         '-ffunction-sections', '-fdata-sections', '-fvisibility=hidden'), language: 'c')
+# Messages and state files are structs with unions. GCC would leave the bytes beyond the initialized member as they were; clang clears them.
+add_project_arguments(cc.get_supported_arguments('-fzero-init-padding-bits=all'), language: 'c')
 if get_option('b_sanitize') == 'none' and get_option('optimization') not in ['0', 'plain', 'g']
         add_project_arguments('-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2', language: 'c')
 endif

@@ -45,3 +45,33 @@ Test(ipc, a_message_without_a_header_is_refused) {
         cr_expect_eq(received, 0);
         cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0), -ECONNRESET);
 }
+
+typedef struct Variant {
+        int kind;
+        union {
+                char small;
+                char large[64];
+        };
+} Variant;
+
+[[gnu::noinline]] static void fill_stack(void) {
+        char bytes[1024];
+
+        memset(bytes, 7, sizeof(bytes));
+        __asm__ volatile("" : : "r"(bytes) : "memory");
+}
+
+[[gnu::noinline]] static void make_small(int kind, Variant *ret) {
+        Variant v = { .kind = kind, .small = 1 };
+
+        memcpy(ret, &v, sizeof(v));
+}
+
+/* Depends on an option of the compiler; see meson.build. */
+Test(ipc, a_message_with_a_union_has_no_bytes_of_the_stack) {
+        Variant v;
+
+        fill_stack();
+        make_small(1, &v);
+        cr_expect_arr_eq(v.large + 1, (char[sizeof(v.large)]){}, sizeof(v.large) - 1);
+}
