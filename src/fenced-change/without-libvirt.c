@@ -87,15 +87,6 @@ static char *format_domain(const DomainFile *file) {
         return text ? strdup((const char *) text) : NULL;
 }
 
-static void remove_elements(const DomainFile *file, const char *xpath) {
-        xmlNodePtr node;
-
-        while ((node = xml_first(file->domain, xpath, ""))) {
-                xmlUnlinkNode(node);
-                xmlFreeNode(node);
-        }
-}
-
 /* xpath: selects only elements that have this attribute. */
 static void remove_attributes(const DomainFile *file, const char *xpath, const char *name) {
         xmlNodePtr node;
@@ -107,14 +98,14 @@ static void remove_attributes(const DomainFile *file, const char *xpath, const c
 
 /* libvirt shows these only with VIR_DOMAIN_XML_SECURE, or not at all. */
 static void remove_secrets(const DomainFile *file) {
-        remove_elements(file, "//cookies | //privateData");
+        xml_remove(file->domain, "//cookies | //privateData");
         remove_attributes(file, "//*[@passwd]", "passwd");
 }
 
 /* libvirt chose these addresses for one instance. Given its own socket path, it would listen on TCP instead. */
 static void remove_display_addresses(const DomainFile *file) {
         remove_attributes(file, "devices/graphics[@listen and listen/@fromConfig = '1']", "listen");
-        remove_elements(file, "devices/graphics/listen[@type = 'address' and @fromConfig = '1']");
+        xml_remove(file->domain, "devices/graphics/listen[@type = 'address' and @fromConfig = '1']");
         remove_attributes(file,
                 "(devices/graphics | devices/graphics/listen)[contains(@socket, '/qemu/domain-')]",
                 "socket");

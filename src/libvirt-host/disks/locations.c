@@ -334,10 +334,7 @@ static void add_definition(Collector *c, LocationKind kind, xmlNodePtr domain) {
                 "devices/*[not(self::disk or self::filesystem or self::hostdev or boot)]";
         xmlBufferPtr text = xmlBufferCreate();
 
-        for (xmlNodePtr node; (node = xml_first(domain, unwanted, ""));) {
-                xmlUnlinkNode(node);
-                xmlFreeNode(node);
-        }
+        xml_remove(domain, unwanted);
         bool is_formatted = text && xmlNodeDump(text, domain->doc, domain, 0, 0) >= 0;
         add(c, &(Location){
                        kind, .key = is_formatted ? (const char *) xmlBufferContent(text) : "", .path = "" });

@@ -48,6 +48,16 @@ xmlNodePtr xml_first(xmlNodePtr at, const char *xpath, const char *id) {
         return xml_item(nodes, 0);
 }
 
+void xml_remove(xmlNodePtr at, const char *xpath) {
+        _cleanup_nodes_ xmlXPathObjectPtr nodes = xml_select(at, xpath, "");
+
+        /* One of them may contain another. */
+        for (int i = 0; xml_item(nodes, i); i++)
+                xmlUnlinkNode(xml_item(nodes, i));
+        for (int i = 0; xml_item(nodes, i); i++)
+                xmlFreeNode(TAKE(nodes->nodesetval->nodeTab[i], NULL));
+}
+
 const char *xml_get(const xmlNode *node, const char *name) {
         const xmlAttr *a = node ? xmlHasProp(node, (const xmlChar *) name) : NULL;
 

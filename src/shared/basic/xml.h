@@ -25,6 +25,8 @@ xmlXPathObjectPtr xml_select(xmlNodePtr at, const char *xpath, const char *id);
 /* NULL past the end. */
 xmlNodePtr xml_item(xmlXPathObjectPtr nodes, int i);
 xmlNodePtr xml_first(xmlNodePtr at, const char *xpath, const char *id);
+/* Frees the elements that the expression selects. */
+void xml_remove(xmlNodePtr at, const char *xpath);
 /* Borrowed from the document; "" if the attribute or the node is missing. */
 const char *xml_get(const xmlNode *node, const char *name);
 bool xml_is(const xmlNode *node, const char *name, const char *value);
