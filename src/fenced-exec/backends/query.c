@@ -14,6 +14,10 @@ typedef struct QueryPart {
 
 struct Query {
         WorkerJobKind kind;
+        char target[WORKER_NAME_SIZE];
+        bool has_labels;
+        bool is_kept;
+        uint64_t certain_usec; /* when it has ended with a certain result, or 0 */
         QueryDone done;
         void *userdata;
         sd_event *event;
@@ -25,7 +29,7 @@ struct Query {
         bool by_uuid; /* the target is a UUID */
         bool is_partial; /* only one backend was queried */
         bool has_peers; /* then all backends are awaited: a domain can migrate, or run on two hosts */
-        sd_event_source *grace_timer, *recovery_timer;
+        sd_event_source *grace_timer, *recovery_timer, *repetition;
         WorkerRecord *records;
         size_t n_records;
         char last_error[QUERY_ERROR_SIZE];
@@ -33,15 +37,20 @@ struct Query {
         bool has_unreachable; /* last_error names an unreachable backend, which takes precedence */
 };
 
+static void query_stop(Query *q) {
+        for (size_t i = 0; i < q->n; i++)
+                task_cancel(TAKE(q->parts[i].task, NULL));
+        q->grace_timer = sd_event_source_disable_unref(q->grace_timer);
+        q->recovery_timer = sd_event_source_disable_unref(q->recovery_timer);
+        q->repetition = sd_event_source_disable_unref(q->repetition);
+}
+
 Query *query_free(Query *q) {
         if (!q)
                 return NULL;
-        for (size_t i = 0; i < q->n; i++) {
-                task_cancel(q->parts[i].task);
+        query_stop(q);
+        for (size_t i = 0; i < q->n; i++)
                 backend_unref(q->parts[i].backend);
-        }
-        sd_event_source_disable_unref(q->grace_timer);
-        sd_event_source_disable_unref(q->recovery_timer);
         free(q->records);
         free(q);
         return NULL;
@@ -49,7 +58,11 @@ Query *query_free(Query *q) {
 
 static void query_finish(Query *q, QueryResult *result) {
         Backend *backends[BACKENDS_MAX];
+        bool is_kept = q->is_kept; /* the callback may free a kept query */
 
+        if (is_kept)
+                query_stop(q);
+        q->certain_usec = result->certain ? now_monotonic() : 0;
         for (size_t i = 0; i < q->n; i++)
                 backends[i] = q->parts[i].backend;
         result->backends = backends;
@@ -61,7 +74,8 @@ static void query_finish(Query *q, QueryResult *result) {
         result->last_error = q->last_error;
         result->dispute = q->dispute[0] ? q->dispute : NULL;
         q->done(result, q->userdata);
-        query_free(q);
+        if (!is_kept)
+                query_free(q);
 }
 
 void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
@@ -271,6 +285,8 @@ static int query_start(const Backends *backends, const Backend *only, const Task
         if (!q)
                 return -ENOMEM;
         q->kind = request->kind;
+        COPY_STRING(q->target, request->target ?: "");
+        q->has_labels = request->labels;
         q->patient = patient;
         q->is_partial = only;
         q->done = done;
@@ -314,6 +330,39 @@ int query_new(const Backends *backends, const TaskRequest *request, bool patient
 
 void query_wait_for_all(Query *q) {
         q->waits_for_all = true;
+}
+
+void query_keep(Query *q) {
+        q->is_kept = true;
+}
+
+static bool is_same_lookup(const Query *q, const Backends *backends, const TaskRequest *request) {
+        if (request->kind != q->kind || !streq(request->target, q->target) ||
+                request->labels != q->has_labels || backends->n != q->n)
+                return false;
+        for (size_t i = 0; i < q->n; i++)
+                if (backends->list[i] != q->parts[i].backend)
+                        return false;
+        return true;
+}
+
+static int on_repetition(sd_event_source *source, void *userdata) {
+        query_evaluate(userdata);
+        return 0;
+}
+
+bool query_hand_over(
+        Query *q, const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata) {
+        bool is_fresh = q->certain_usec != 0 && now_monotonic() < q->certain_usec + QUERY_KEPT_USEC;
+
+        assert(q->is_kept);
+        if (!is_fresh || !is_same_lookup(q, backends, request) ||
+                sd_event_add_defer(q->event, &q->repetition, on_repetition, q) < 0)
+                return false;
+        q->is_kept = false;
+        q->done = done;
+        q->userdata = userdata;
+        return true;
 }
 
 int query_new_cached(

@@ -10,6 +10,9 @@
  * name. A UUID is unique and does not wait. */
 #define QUERY_GRACE_USEC (100 * USEC_PER_MSEC)
 
+/* Long enough for a callback and its handshake, and too short for a start of the domain. */
+#define QUERY_KEPT_USEC (50 * USEC_PER_MSEC)
+
 typedef struct Query Query;
 
 /* All pointers are borrowed. Only the fields for this kind of query are set. */
@@ -34,7 +37,7 @@ enum { QUERY_ERROR_SIZE = 2 * WORKER_MESSAGE_SIZE, QUERY_SENTENCE_SIZE = QUERY_E
 /* Formats, for the audit record, why the lookup has no definite result. */
 void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]);
 
-/* Called once. The query is freed when this returns. */
+/* Called once. The query is freed when this returns, unless it is kept. */
 typedef void (*QueryDone)(const QueryResult *result, void *userdata);
 
 /* Queries every backend that supports the task. patient: if the result depends on an unresponsive backend, wait until
@@ -49,6 +52,14 @@ int query_new_cached(
 
 /* Makes a patient query wait for every unresponsive backend that may return, even if the result does not need it. */
 void query_wait_for_all(Query *q);
+
+/* For a new lookup. It is not freed after its callback, so the caller must free it or hand it over. */
+void query_keep(Query *q);
+
+/* Uses a kept query in place of query_new(), if the same backends have all answered the same question within QUERY_KEPT_USEC, and one has
+ * the domain. Never invokes the callback before it returns. */
+bool query_hand_over(
+        Query *q, const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata);
 
 /* Does not invoke the callback. Accepts NULL, returns NULL. */
 Query *query_free(Query *q);

@@ -96,9 +96,10 @@ static void on_multicast_superseded(const uint8_t idempotency_key[static 16], vo
 
 const MulticastHandler copies_handler = { on_multicast_facts, on_multicast_superseded };
 
-void copy_committed(const Session *session) {
+void copy_committed(Session *session) {
         const MulticastCopy copy = session_copy(session);
 
+        session->lookup = multicast_take_lookup(&session->guests->multicast, &copy);
         multicast_committed(&session->guests->multicast, &copy);
         on_multicast_superseded(session->request.idempotency_key, session->guests);
 }

@@ -16,4 +16,4 @@ int copy_admit(Session *session);
 const char *copy_answer_if_due(Session *session);
 
 /* The guest has taken this session's callback. Ends the other copies. */
-void copy_committed(const Session *session);
+void copy_committed(Session *session);

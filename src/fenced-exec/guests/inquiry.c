@@ -16,7 +16,9 @@ struct Inquiry {
 
         RequestedNode node;
         NodeTarget target;
-        Query *query, *peers_query;
+        uint64_t began_usec;
+        Query *query; /* kept after its end, for the request */
+        Query *peers_query;
         Lookup here; /* of all local backends */
         Lookup *there; /* of the peers that were asked */
         size_t n_there;
@@ -52,7 +54,6 @@ static void try_request(Inquiry *i) {
 static void on_resolved(const QueryResult *result, void *userdata) {
         Inquiry *i = userdata;
 
-        i->query = NULL;
         if (result->domain)
                 i->here = *result->domain;
         else
@@ -117,6 +118,8 @@ static void look_up_target(Inquiry *i) {
         }
         if (query_new(has_peers ? &d->local : &d->backends, &lookup, false, on_resolved, i, &i->query) < 0)
                 i->here.kind = LOOKUP_UNREACHABLE;
+        else
+                query_keep(i->query);
         if (has_peers)
                 ask_peers(i, &lookup);
 }
@@ -238,6 +241,7 @@ Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest 
                 return NULL;
         *i = (Inquiry){ dispatcher, policy_ref(policy), *request, done, userdata };
         i->request.deadline_usec = deadline_usec;
+        i->began_usec = now_monotonic();
         i->node.is_target = extension->kind == EXTENSION_NODE;
         COPY_STRING(i->node.name, i->node.is_target ? extension->node : "");
         if (policy_check_requester(policy, &request->requester, action, NULL) != VERDICT_ALLOW)
@@ -256,6 +260,10 @@ Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest 
 void inquiry_take_report(Inquiry *i, const Announcement *report) {
         if (i->unrecorded)
                 request_take_report(i->unrecorded, report->report, report->opened_usec);
+}
+
+Query *inquiry_take_lookup(Inquiry *i, uint64_t after_usec) {
+        return i->here.kind == LOOKUP_FOUND && i->began_usec >= after_usec ? TAKE(i->query, NULL) : NULL;
 }
 
 Inquiry *inquiry_free(Inquiry *i) {

@@ -477,6 +477,13 @@ static void explain_delay(const MulticastRequest *m, const MulticastCopy *copy) 
                         (double) (m->committed_usec - m->attempt.first_usec) / USEC_PER_SEC, why);
 }
 
+Query *multicast_take_lookup(MulticastRequests *all, const MulticastCopy *copy) {
+        const MulticastRequest *m = find_request(all, copy);
+        const CopyFacts *f = m ? find_facts(m, copy) : NULL;
+
+        return f ? inquiry_take_lookup(f->inquiry, copy->arrival_usec) : NULL;
+}
+
 void multicast_committed(MulticastRequests *all, const MulticastCopy *copy) {
         MulticastRequest *m = find_request(all, copy);
 

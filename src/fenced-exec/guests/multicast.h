@@ -72,5 +72,8 @@ CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *c
 /* The guest has not taken the callback for this copy. deadline_usec: that of its decision. */
 void multicast_callback_failed(MulticastRequests *all, const MulticastCopy *copy, uint64_t deadline_usec);
 
+/* The lookup of the target, if it began after this copy had arrived. It then belongs to this very request, which need not repeat it. Or NULL. */
+Query *multicast_take_lookup(MulticastRequests *all, const MulticastCopy *copy);
+
 /* The guest has taken a callback. The copies that have arrived so far are obsolete, and a later one counts as the first. */
 void multicast_committed(MulticastRequests *all, const MulticastCopy *copy);

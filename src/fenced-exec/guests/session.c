@@ -149,6 +149,7 @@ Session *session_free(Session *session) {
         LIST_REMOVE(session, entry);
         session->guests->n--;
         request_free(session->context);
+        query_free(session->lookup);
         if (session->phase >= PHASE_HELD && action_kills((Action) session->request.action))
                 duels_release(session->guests);
         identify_done(&session->identify);

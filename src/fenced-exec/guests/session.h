@@ -69,6 +69,7 @@ struct Session {
         Identify identify;
         uint64_t arrival_usec; /* multicast: of the datagram */
         CallbackDecision callback; /* multicast */
+        Query *lookup; /* multicast: from Commit until the request takes it; may be NULL */
         uint8_t guest_challenge[WIRE_CHALLENGE_SIZE];
         sd_event_source *hold_timer; /* set if it was ever in PHASE_HELD */
         uint64_t held_usec; /* since when */

@@ -544,6 +544,18 @@ static bool start_cached_status_query(RequestContext *request) {
                query_new_cached(request->backends, &task, on_cached_status, request, &request->query) >= 0;
 }
 
+static bool use_kept_lookup(RequestContext *request) {
+        const TaskRequest task = task_request_of(request);
+
+        if (!request->kept_lookup ||
+                !query_hand_over(request->kept_lookup, request->backends, &task, on_resolved, request))
+                return false;
+        request_set_state(request, REQUEST_LOCATING);
+        trace_request(&request->fence, "Using the lookup that preceded the callback.");
+        request->query = TAKE(request->kept_lookup, NULL);
+        return true;
+}
+
 /* Sends the request's ping, list or lookup to all its backends. */
 static int start_query(RequestContext *request) {
         const TaskRequest task = task_request_of(request);
@@ -573,7 +585,9 @@ static int fail_as_busy(RequestContext *request) {
 static int request_proceed(RequestContext *request) {
         if (find_earlier_attempt(request, &(CompletedRequest){}, &(Reason){}))
                 return retry_at(request, 0, "an earlier attempt has terminated the domain");
-        return start_cached_status_query(request) || start_query(request) >= 0 ? 0 : fail_as_busy(request);
+        if (use_kept_lookup(request) || start_cached_status_query(request))
+                return 0;
+        return start_query(request) >= 0 ? 0 : fail_as_busy(request);
 }
 
 static int translate_and_proceed(RequestContext *request, const QueryResult *list) {
@@ -643,18 +657,21 @@ static int request_start(RequestContext *request) {
 }
 
 static int request_create(Dispatcher *dispatcher, RequestOrigin origin, const FenceRequest *fence,
-        const RequestedNode *node, Policy *initial_policy, RequestDone done, OperationReady ready,
-        void *userdata, RequestContext **ret) {
+        const RequestedNode *node, Query *lookup, Policy *initial_policy, RequestDone done,
+        OperationReady ready, void *userdata, RequestContext **ret) {
         Backends *backends = origin == REQUEST_FORWARDED ? &dispatcher->local : &dispatcher->backends;
         _cleanup_(request_freep) RequestContext *request = malloc(sizeof(*request));
 
-        if (!request)
+        if (!request) {
+                query_free(lookup);
                 return -ENOMEM;
+        }
         *request = (RequestContext){ .dispatcher = dispatcher,
                 .backends = backends,
                 .origin = origin,
                 .fence = *fence,
                 .node = *node,
+                .kept_lookup = lookup,
                 .initial_policy = policy_ref(initial_policy),
                 .done = done,
                 .ready = ready,
@@ -678,25 +695,25 @@ static int request_create(Dispatcher *dispatcher, RequestOrigin origin, const Fe
 int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
         void *userdata, RequestContext **ret) {
         return request_new_for_node(
-                dispatcher, fence, &(RequestedNode){}, initial_policy, done, userdata, ret);
+                dispatcher, fence, &(RequestedNode){}, NULL, initial_policy, done, userdata, ret);
 }
 
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
-        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
+        Query *lookup, Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
         return request_create(
-                dispatcher, REQUEST_DIRECT, fence, node, initial_policy, done, NULL, userdata, ret);
+                dispatcher, REQUEST_DIRECT, fence, node, lookup, initial_policy, done, NULL, userdata, ret);
 }
 
 int request_new_unrecorded(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
         Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
         assert(fence->action == ACTION_LIST || fence->action == ACTION_MONITOR);
-        return request_create(
-                dispatcher, REQUEST_UNRECORDED, fence, node, initial_policy, done, NULL, userdata, ret);
+        return request_create(dispatcher, REQUEST_UNRECORDED, fence, node, NULL, initial_policy, done, NULL,
+                userdata, ret);
 }
 
 int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret) {
-        return request_create(dispatcher, REQUEST_FORWARDED, fence, &(RequestedNode){},
+        return request_create(dispatcher, REQUEST_FORWARDED, fence, &(RequestedNode){}, NULL,
                 dispatcher->rules.policy, done, ready, userdata, ret);
 }
 

@@ -103,8 +103,9 @@ typedef struct RequestedNode {
         bool is_from_guest; /* rather than from an operator or a peer */
 } RequestedNode;
 
+/* Consumes `lookup`, which is NULL, or a kept query that was made for this request. */
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
-        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
+        Query *lookup, Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
 
 /* Gives a monitor that has just been created the text of its agent's report. usec: all of its answers are later (CLOCK_MONOTONIC). */
 void request_take_report(RequestContext *request, const char *text, uint64_t usec);

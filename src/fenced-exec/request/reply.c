@@ -38,6 +38,7 @@ RequestContext *request_free(RequestContext *request) {
                 return NULL;
         LIST_REMOVE(request, entry);
         query_free(request->query);
+        query_free(request->kept_lookup);
         node_check_free(request->node_check);
         free(request->report);
         waiter_free(request->waiter);

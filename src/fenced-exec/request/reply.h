@@ -42,6 +42,7 @@ struct RequestContext {
         Decision decision;
         uint64_t inventory_serial; /* when the lookup began */
         Query *query;
+        Query *kept_lookup; /* may take the place of the first lookup */
         struct {
                 RequestedNode *list;
                 size_t n;
