@@ -90,6 +90,9 @@ static int load_filter(uint32_t action, const SyscallRule *rules, size_t n) {
                 r = seccomp_attr_set(ctx, SCMP_FLTATR_API_SYSRAWRC, 1); /* errno instead of ECANCELED */
         for (size_t i = 0; i < n && r >= 0; i++)
                 r = seccomp_rule_add_array(ctx, action, rules[i].syscall, rules[i].n_args, rules[i].args);
+        /* By default they come last, after a comparison with every other number. The kernel caches only the verdicts of those others. */
+        for (size_t i = 0; i < n && r >= 0; i++)
+                (void) seccomp_syscall_priority(ctx, rules[i].syscall, 1);
         if (r >= 0 && action != DENY)
                 r = allow_others(ctx, rules, n);
         if (r >= 0)
