@@ -57,6 +57,7 @@ Observer observer_new(Libvirt *libvirt, Job *job, Subject subject, const char *t
 
 void observer_done(Observer *o) {
         observer_drop_domain(o);
+        free(TAKE(o->stored_xml, NULL));
         reports_done(&o->reports);
         o->emulator.pidfd = safe_close(o->emulator.pidfd);
         o->target.pidfd = safe_close(o->target.pidfd);

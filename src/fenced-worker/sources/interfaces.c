@@ -34,9 +34,17 @@ static void find_bridge(const Libvirt *libvirt, const char *name, char ret[stati
         (void) snprintf(ret, WORKER_PORT_SIZE, "%s", bridge ?: "");
 }
 
+/* The caller frees it. */
+static char *take_current_xml(Observer *o) {
+        if (!o->domain)
+                return NULL;
+        if (o->stored_xml && virDomainGetID(o->domain) == (unsigned) -1)
+                return TAKE(o->stored_xml, NULL);
+        return libvirt_xml_unless_stuck(o->libvirt, o->domain, 0, NULL);
+}
+
 void observer_report_interfaces(Observer *o) {
-        _cleanup_free_ char *xml =
-                o->domain ? libvirt_xml_unless_stuck(o->libvirt, o->domain, 0, NULL) : NULL;
+        _cleanup_free_ char *xml = take_current_xml(o);
         DomainInterface interfaces[WORKER_MACS_MAX];
         size_t n = domain_xml_interfaces(xml ?: o->reported ? o->reported->xml : "", interfaces);
         Job *job = o->job;

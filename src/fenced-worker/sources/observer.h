@@ -37,6 +37,7 @@ typedef struct Observer {
         int watch; /* the ID of the event callback, or -1 */
         bool got_event, got_saved_event;
         bool has_awaited_writes;
+        char *stored_xml; /* of SOURCE_STORAGE, or NULL */
         Reports reports;
         const ReportedDomain *reported; /* or NULL */
         OpenInstance emulator; /* of SOURCE_PID_FILE */

@@ -203,12 +203,12 @@ static bool has_run_here_last(const Observer *o) {
 }
 
 void observe_storage(Observer *o) {
-        _cleanup_free_ char *stored = o->domain ? stored_definition(o->libvirt, o->domain) : NULL;
         const char *xml = o->reported ? o->reported->xml : NULL;
         const StorageHost host = { .is_stored = o->reported && !o->reported->report.has_status,
                 .may_have_copy = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT && !has_run_here_last(o) };
 
+        free(TAKE(o->stored_xml, o->domain ? stored_definition(o->libvirt, o->domain) : NULL));
         o->facts.has_local_storage =
-                o->domain ? is_domain_local(o->libvirt, o->domain, stored, host, o->storage)
+                o->domain ? is_domain_local(o->libvirt, o->domain, o->stored_xml, host, o->storage)
                           : has_local_storage(o->libvirt, o->libvirt, xml, host, o->storage);
 }

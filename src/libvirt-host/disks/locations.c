@@ -68,14 +68,17 @@ static bool find_local(const Collector *c, const char *path, mode_t type, Resolv
         return path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, ret) >= 0 && ret->type == type;
 }
 
-static DIR *open_local_directory(const Collector *c, const char *directory) {
+static DIR *open_resolved_directory(const Collector *c, const ResolvedPath *directory) {
         char path[2 * PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s%s", c->root, directory->path);
+        return opendir(path);
+}
+
+static DIR *open_local_directory(const Collector *c, const char *directory) {
         ResolvedPath found;
 
-        if (!find_local(c, directory, S_IFDIR, &found))
-                return NULL;
-        (void) snprintf(path, sizeof(path), "%s%s", c->root, found.path);
-        return opendir(path);
+        return find_local(c, directory, S_IFDIR, &found) ? open_resolved_directory(c, &found) : NULL;
 }
 
 /* Skips what it cannot read: only root may read libvirt's files. */
@@ -277,14 +280,19 @@ static bool is_from_fstab(const Collector *c, const char *directory, const char 
 
 static void add_mount_units(Collector *c) {
         char **directories = NULL;
+        ResolvedPath found, previous = {};
         int r = sd_path_lookup_strv(SD_PATH_SYSTEMD_SEARCH_SYSTEM_UNIT, NULL, &directories);
 
         if (r < 0)
                 add(c, &(Location){ LOCATION_UNREAD, r, .key = "systemd's unit directories", .path = "" });
         for (size_t i = 0; directories && directories[i]; i++) {
                 _cleanup_free_ char *directory = directories[i];
-                _cleanup_(closedirp) DIR *dir = open_local_directory(c, directory);
 
+                /* The list may have both /lib and /usr/lib, whose units take longest to read. */
+                if (!find_local(c, directory, S_IFDIR, &found) || streq(found.path, previous.path))
+                        continue;
+                previous = found;
+                _cleanup_(closedirp) DIR *dir = open_resolved_directory(c, &found);
                 for (const struct dirent *entry; dir && (entry = readdir(dir));)
                         if (strstr(entry->d_name, ".mount") && !is_from_fstab(c, directory, entry->d_name))
                                 add_mount_unit(c, entry->d_name);
