@@ -10,12 +10,13 @@
 #define POLL_USEC (10 * USEC_PER_MSEC)
 
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec) {
-        if (qemu_cleanup_is_pending(name))
-                job_trace(job, "Waiting for libvirt to clean up after the exit of QEMU.");
-        while (qemu_cleanup_is_pending(name))
-                if (!loop_wait_interval(POLL_USEC, deadline_usec))
-                        return false;
-        return true;
+        if (!qemu_cleanup_is_pending(name))
+                return true;
+        job_trace(job, "Waiting for libvirt to clean up after the exit of QEMU.");
+        while (loop_wait_interval(POLL_USEC, deadline_usec))
+                if (!qemu_cleanup_is_pending(name))
+                        return true;
+        return false;
 }
 
 /* libvirt holds the domain's lock until the end of its clean-up. */

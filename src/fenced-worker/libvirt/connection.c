@@ -4,12 +4,12 @@
 
 #include "basic/names.h"
 #include "basic/unix-connect.h"
+#include "basic/wait.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/restricted-socket.h"
 #include "qemu/daemon-uri.h"
 
-#include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
 
@@ -59,10 +59,13 @@ bool libvirt_await_destroy(Libvirt *libvirt, uint64_t deadline_usec) {
         return true;
 }
 
+static bool is_readable(int fd) {
+        return fd >= 0 && poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 0) > 0;
+}
+
 /* Leaves a fenced-change that is still destroying to itself. The socket is readable if fenced-change has exited. */
 static ChangeReply change_open(Libvirt *libvirt) {
-        if (libvirt_await_destroy(libvirt, 0) && libvirt->change_fd >= 0 &&
-                loop_wait(libvirt->change_fd, NULL, 0) == 0)
+        if (libvirt_await_destroy(libvirt, 0) && libvirt->change_fd >= 0 && !is_readable(libvirt->change_fd))
                 return (ChangeReply){};
         safe_close(libvirt->change_fd);
         libvirt->helper = HELPER_STARTED;
@@ -213,11 +216,9 @@ int libvirt_error_code(void) {
 }
 
 bool libvirt_is_lost(Libvirt *libvirt) {
-        struct pollfd opener_exited = { .fd = libvirt->opener_fd, .events = POLLIN };
-
         /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
         return !libvirt->connection || call_limit_is_exceeded() ||
-               virConnectIsAlive(libvirt->connection) != 1 || poll(&opener_exited, 1, 0) > 0;
+               virConnectIsAlive(libvirt->connection) != 1 || is_readable(libvirt->opener_fd);
 }
 
 int libvirt_fail(Libvirt *libvirt, Job *job, const char *what) {

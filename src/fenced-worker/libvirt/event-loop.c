@@ -29,20 +29,20 @@ int loop_init(void) {
 
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
         LoopWait wait = {};
-        int msec = deadline_usec == UINT64_MAX ? -1 : msec_until(deadline_usec);
-        int timer = virEventAddTimeout(msec, on_timeout, &wait, NULL), r = 0;
+        bool has_deadline = deadline_usec != UINT64_MAX;
+        int timer =
+                has_deadline ? virEventAddTimeout(msec_until(deadline_usec), on_timeout, &wait, NULL) : 0;
         int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
                                       on_event, &wait, NULL)
                             : 0;
+        int r = timer < 0 || watch < 0 ? -EIO : 0;
 
-        if (timer < 0 || watch < 0)
-                r = -EIO;
         call_limit_pause();
         while (r == 0 && !wait.readable && !wait.timed_out && !(stop && *stop))
                 if (virEventRunDefaultImpl() < 0)
                         r = -EIO;
         call_limit_renew();
-        if (timer >= 0)
+        if (has_deadline && timer >= 0)
                 (void) virEventRemoveTimeout(timer);
         if (fd >= 0 && watch >= 0)
                 (void) virEventRemoveHandle(watch);

@@ -25,19 +25,17 @@ static int receive_all(int fd, void *data, size_t size) {
         size_t n = 0;
 
         while (n < size) {
-                int r = job_wait(fd);
-
-                if (r < 0)
-                        return r;
                 ssize_t n_bytes = recv(fd, (char *) data + n, size - n, MSG_DONTWAIT);
 
-                if (n_bytes < 0 && (errno == EINTR || errno == EAGAIN))
-                        continue;
-                if (n_bytes < 0)
-                        return -errno;
                 if (n_bytes == 0)
                         return n == 0 ? 0 : -EPIPE;
-                n += (size_t) n_bytes;
+                if (n_bytes > 0) {
+                        n += (size_t) n_bytes;
+                        continue;
+                }
+                int r = errno == EINTR || errno == EAGAIN ? job_wait(fd) : -errno;
+                if (r < 0)
+                        return r;
         }
         return 1;
 }
@@ -45,8 +43,11 @@ static int receive_all(int fd, void *data, size_t size) {
 /* The same for one message. */
 static int receive_message(Job *job, IpcType type, void *body, size_t size) {
         IpcHeader header;
-        int r = receive_all(job->fd, &header, sizeof(header));
+        int r = job_wait(job->fd); /* also if the message is there, since it dispatches libvirt's events */
 
+        if (r < 0)
+                return r;
+        r = receive_all(job->fd, &header, sizeof(header));
         if (r <= 0)
                 return r;
         r = ipc_check(&header, type, size);
