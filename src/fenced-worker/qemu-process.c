@@ -193,15 +193,15 @@ static QemuFound check_leftover(const QemuDomain *qemu, const Leftovers *leftove
         for (size_t i = 0; i < leftovers->n_others; i++)
                 if (leftovers->others[i] == pid)
                         return QEMU_NONE;
-        if (process_stat(proc, pid, &stat) < 0)
-                return check_process(qemu, proc, pid);
-        if (killed->had_vcpu && !process_is_qemu(&stat))
+        if (killed->had_vcpu && process_stat(proc, pid, &stat) >= 0 && !process_is_qemu(&stat))
                 return QEMU_NONE;
         QemuFound found = check_process(qemu, proc, pid);
+        if (found == QEMU_NONE || found == QEMU_UNKNOWN || process_stat(proc, pid, &stat) < 0)
+                return found;
         bool may_be_child = !killed->had_vcpu && stat.started_usec >= killed->instance.started_usec;
         if (found == QEMU_EXITING && !may_be_child)
                 return QEMU_NONE;
-        return found > QEMU_NONE && is_of_later_instance(qemu, killed, &stat) ? QEMU_NONE : found;
+        return is_of_later_instance(qemu, killed, &stat) ? QEMU_NONE : found;
 }
 
 /* The process of an asynchronous teardown has QEMU's command line, but only frees its memory. The writes that it holds up count with their

@@ -66,6 +66,21 @@ static bool parse_line(char *line, Mount *ret) {
         return true;
 }
 
+/* The root is the mount whose parent is not in the table. */
+static const Mount *find_root(const Mounts *m) {
+        for (size_t i = 0; i < m->n; i++) {
+                bool is_child = false;
+
+                if (!streq(m->list[i].point, "/"))
+                        continue;
+                for (size_t j = 0; j < m->n && !is_child; j++)
+                        is_child = m->list[j].id == m->list[i].parent;
+                if (!is_child)
+                        return &m->list[i];
+        }
+        return NULL;
+}
+
 int mounts_parse(char *text, Mounts *ret) {
         _cleanup_free_ Mount *list = NULL;
         char *rest = text, *line;
@@ -80,6 +95,7 @@ int mounts_parse(char *text, Mounts *ret) {
                 if (*line && !parse_line(line, &list[n++]))
                         return -EBADMSG;
         *ret = (Mounts){ .text = text, .list = TAKE(list, NULL), .n = n };
+        ret->root = find_root(ret);
         return 0;
 }
 
@@ -93,21 +109,6 @@ int mounts_read(const char *root, Mounts *ret) {
         if (r >= 0)
                 (void) TAKE(text, NULL);
         return r;
-}
-
-/* The root is the mount whose parent is not in the table. */
-static const Mount *find_root(const Mounts *m) {
-        for (size_t i = 0; i < m->n; i++) {
-                bool is_child = false;
-
-                if (!streq(m->list[i].point, "/"))
-                        continue;
-                for (size_t j = 0; j < m->n && !is_child; j++)
-                        is_child = m->list[j].id == m->list[i].parent;
-                if (!is_child)
-                        return &m->list[i];
-        }
-        return NULL;
 }
 
 static const Mount *find_child(const Mounts *m, const Mount *parent, const char *point, size_t n) {
@@ -124,7 +125,7 @@ static const Mount *find_child(const Mounts *m, const Mount *parent, const char 
 /* Walks the path as the kernel does, descending at each directory into whatever is mounted there on the current mount.
  * Overmounted file systems are therefore never reached. */
 const Mount *mounts_find(const Mounts *m, const char *path) {
-        const Mount *on = find_root(m), *child;
+        const Mount *on = m->root, *child;
         size_t depth = 0;
 
         for (size_t n = 1; on; n++) {

@@ -23,6 +23,7 @@ typedef struct Mounts {
         char *text; /* owned, like `list`; holds all strings of the mounts */
         Mount *list;
         size_t n;
+        const Mount *root; /* or NULL */
 } Mounts;
 
 /* Decodes \ooo in place, as which the kernel and exportfs write whitespace and backslashes. Returns the field. */
