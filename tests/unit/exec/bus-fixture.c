@@ -292,16 +292,27 @@ bool newest_has_started(const Fixture *f) {
         return c && c->context && request_has_started(c->context);
 }
 
-unsigned n_acts(const Fixture *f) {
+static unsigned count_lines(const char *path) {
         char line[128];
         unsigned n = 0;
-        FILE *file = fopen(f->acts, "re");
+        FILE *file = fopen(path, "re");
 
         while (file && fgets(line, sizeof(line), file))
                 n++;
         if (file)
                 (void) fclose(file);
         return n;
+}
+
+unsigned n_acts(const Fixture *f) {
+        return count_lines(f->acts);
+}
+
+unsigned n_lookups(const Fixture *f) {
+        char path[64];
+
+        (void) snprintf(path, sizeof(path), "%s/lookups", f->directory);
+        return count_lines(path);
 }
 
 void send_copy(Fixture *f, Copy copy, Call *c) {

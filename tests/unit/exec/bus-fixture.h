@@ -111,8 +111,9 @@ Session *newest(const Fixture *f);
 bool newest_operates(const Fixture *f);
 bool newest_has_started(const Fixture *f);
 
-/* How often a domain was acted on. */
+/* How often a domain was acted on, and looked up. */
 unsigned n_acts(const Fixture *f);
+unsigned n_lookups(const Fixture *f);
 
 /* Another listener. */
 sd_bus *connect_bus(const Fixture *f);

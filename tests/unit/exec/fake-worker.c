@@ -260,6 +260,8 @@ static void serve(const WorkerJob *j) {
 
         if (j->kind == WORKER_JOB_PING)
                 (void) append_line("pings", j);
+        if (j->kind == WORKER_JOB_RESOLVE)
+                (void) append_line("lookups", j);
         if (strncmp(uri, "fake:silent", 11) == 0)
                 hang();
         if (strncmp(uri, "fake:broken", 11) == 0) {

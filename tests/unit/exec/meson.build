@@ -45,6 +45,7 @@ fixtures = {}
 foreach name, sources : {
         'backend': ['fake-backend.c'],
         'bus': ['bus-fixture.c'],
+        'clock': ['virtual-clock.c'],
         'cluster': ['peers/cluster-fixture.c', 'virtual-clock.c'],
         'kernel': ['fake-kernel.c'],
         'manager': ['fake-manager.c'],
@@ -96,7 +97,7 @@ shell_tests = {
         'management/bus-manager': ['bus'],
         'management/assessment': ['backend', 'cluster'],
         'request/inventory': [],
-        'request/pipeline': ['backend'],
+        'request/pipeline': ['backend', 'clock'],
         'request/decision': [],
         'request/listing': [],
         'request/operation-queue': [],

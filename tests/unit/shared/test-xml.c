@@ -80,6 +80,15 @@ Test(xml, xpath_is_relative_to_the_node_and_id_is_a_plain_string) {
         cr_expect_null(xml_first(root, "b[@id=$id]", "' or '1'='1"));
 }
 
+Test(xml, elements_are_removed_even_if_one_contains_another) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = parse("<a><b><b/></b><c><b/><d/></c><b/></a>");
+        xmlNodePtr root = xmlDocGetRootElement(doc);
+
+        xml_remove(root, "//b");
+        cr_expect_null(xml_first(root, "//b", ""));
+        cr_expect_not_null(xml_first(root, "c/d", ""));
+}
+
 Test(xml, a_missing_node_is_accepted_everywhere) {
         cr_expect_not(xml_is_element(NULL, "a"));
         cr_expect_null(xml_child(NULL, "a"));

@@ -194,3 +194,42 @@ Test(multicast, no_other_request_ends_it) {
         cr_expect(survives((Copy[]){ { ACTION_STATUS, "vm2", 2, .age_usec = age_usec } }, 1),
                 "an older request");
 }
+
+static void advance_clock(uint64_t usec) {
+        usec += timespec_usec(&stopped_at);
+        stopped_at =
+                (struct timespec){ (time_t) (usec / USEC_PER_SEC), (long) (usec % USEC_PER_SEC * 1000) };
+}
+
+/* For a status. earlier_usec: how long before its copy the guest has sent another one, or 0. */
+static unsigned count_lookups(uint64_t earlier_usec, uint64_t handshake_usec) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+        unsigned n_before = n_lookups(f);
+        Call earlier = { .call = -1 }, opened, proved, result;
+
+        cr_assert_eq(clock_gettime(CLOCK_MONOTONIC, &stopped_at), 0);
+        stopped_in = getpid();
+        if (earlier_usec > 0)
+                open_copy(f, (Copy){ ACTION_STATUS, "vm1", 1, .guest = 1 }, &earlier);
+        advance_clock(earlier_usec);
+        open_copy(f, (Copy){ ACTION_STATUS, "vm1", 1 }, &opened);
+        cr_assert_str_empty(opened.error);
+        advance_clock(handshake_usec);
+        prove(f, opened.id, guest_challenge, &proved);
+        answer_challenge(f, opened.id, &proved, &result);
+        loop_until(f->event, result.done);
+        stopped_in = 0;
+        cr_expect(audited(f, "FENCE_RESULT=status-on\n"));
+        unsigned n = n_lookups(f) - n_before;
+        free(result.bytes);
+        safe_close(earlier.call);
+        safe_close(opened.call);
+        fixture_end(f);
+        return n;
+}
+
+Test(multicast, a_request_uses_the_lookup_before_its_callback_only_if_that_is_its_own_and_recent) {
+        cr_expect_eq(count_lookups(0, USEC_PER_MSEC), 1);
+        cr_expect_eq(count_lookups(0, QUERY_KEPT_USEC), 2, "the domain may have been started since");
+        cr_expect_eq(count_lookups(USEC_PER_MSEC, 0), 2, "it may have been made for an earlier agent");
+}

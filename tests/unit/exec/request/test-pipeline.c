@@ -10,6 +10,7 @@
 #include "loop.h"
 #include "request/dispatcher.h"
 #include "scratch.h"
+#include "virtual-clock.h"
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
 
@@ -186,5 +187,43 @@ Test(context, no_backend_is_asked_what_it_cannot_answer) {
 
         set_up(&s);
         cr_expect_eq(query_new(&s.dispatcher.backends, &request, false, on_nothing, NULL, &q), -EOPNOTSUPP);
+        tear_down(&s);
+}
+
+static void on_looked_up(const QueryResult *result, void *userdata) {
+        *(bool *) userdata = true;
+}
+
+Test(context, a_kept_lookup_answers_only_its_own_question) {
+        const TaskRequest request = { WORKER_JOB_RESOLVE, UINT64_MAX, .target = "web1" };
+        TaskRequest other_target = request, with_labels = request;
+        bool is_done = false;
+        Query *q;
+        Fixture s;
+
+        virtual_clock_start();
+        set_up(&s);
+        const Backends *all = &s.dispatcher.backends, one = { .list = { all->list[0] }, .n = 1 };
+        other_target.target = "web2";
+        with_labels.labels = true;
+        cr_assert_eq(query_new(all, &request, false, on_looked_up, &is_done, &q), 0);
+        query_keep(q);
+        cr_expect_not(query_hand_over(q, all, &request, on_nothing, NULL), "it has not ended");
+        loop_until(s.event, is_done);
+        cr_expect_not(query_hand_over(q, all, &other_target, on_nothing, NULL));
+        cr_expect_not(query_hand_over(q, all, &with_labels, on_nothing, NULL));
+        cr_expect_not(query_hand_over(q, &one, &request, on_nothing, NULL));
+        is_done = false;
+        cr_assert(query_hand_over(q, all, &request, on_looked_up, &is_done));
+        cr_expect_not(is_done, "never before it returns");
+        loop_until(s.event, is_done);
+
+        s.here[0].error = "libvirt does not answer";
+        is_done = false;
+        cr_assert_eq(query_new(all, &request, false, on_looked_up, &is_done, &q), 0);
+        query_keep(q);
+        loop_until(s.event, is_done);
+        cr_expect_not(query_hand_over(q, all, &request, on_nothing, NULL), "its result is not certain");
+        query_free(q);
         tear_down(&s);
 }
