@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """ratios.py TIMES [--json FILE]: prints the medians of a shell script's measurements, and their ratios. Each line of TIMES has a row's name,
 its goal or "inf" for none, "debian", "virsh", "theirs" or "ours", and milliseconds or "inf" for a failure, separated by tabs. A row with the
-side "status" is compared with that instead of fence_virtd. "theirs" is the commit of --against. Exits with 1 if a goal is missed, or a row
+side "plain" is compared with that instead of fence_virtd. "theirs" is the commit of --against. Exits with 1 if a goal is missed, or a row
 is slower than with that commit."""
 
 import argparse
@@ -15,7 +15,7 @@ import compare
 
 
 def describe(msec):
-    return f'{msec:.0f} ms' if math.isfinite(msec) else 'no success'
+    return f'{msec:.{1 if msec < 20 else 0}f} ms' if math.isfinite(msec) else 'no success'
 
 
 def finite(number):
@@ -35,7 +35,7 @@ for line in arguments.times:
 missed = not times
 for (name, goal), sides in times.items():
     medians = {side: median(values) for side, values in sides.items()}
-    reference, other = (medians['status'], 'our status') if 'status' in medians else (medians['debian'], 'with fence_virtd')
+    reference, other = (medians['plain'], 'on a plain host') if 'plain' in medians else (medians['debian'], 'with fence_virtd')
     ours = medians['ours']
     met = all(map(math.isfinite, sides['ours'])) and ours <= goal * reference
     missed |= not met
