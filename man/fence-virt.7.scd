@@ -177,7 +177,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- an image of *virsh save*, if the guest has run since the fence. The restart of a _reboot_ counts;
 	- *virsh restore* on a host that is not connected, or that has lost contact with the host of the fence, as while its fence-virt is stopped;
 	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
-	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
+	- the image of a guest that has left the groups of its host, if that host has missed the fence and the host that knew of it was reinstalled;
+- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
 
 	After a fence, never resume the guest from saved memory. Copy images with their times, and keep the clock right.

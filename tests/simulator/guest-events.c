@@ -223,6 +223,10 @@ static void restore(World *w, Domain *d, Instance *c) {
         if (state != IMAGE_CURRENT)
                 return;
         trace_add(w, d, h, "is restored");
+        /* The record of the fence is lost, and the gate holds back no domain that has left its groups. See "Old memory" in fence-virt(7). */
+        if (c->saved_usec <= h->lost_usec && !gate_holds(h, d, &d->definitions[h->number]) &&
+                born < fenced_usec)
+                born = events_now(w->events);
         if (born < fenced_usec)
                 report_violation(w, d, fenced_usec, "a fenced guest was restored");
         set_instance_state(w, d, c, INSTANCE_NONE);
