@@ -16,8 +16,8 @@ struct Query {
         WorkerJobKind kind;
         char target[WORKER_NAME_SIZE];
         bool has_labels;
-        bool is_kept;
-        uint64_t certain_usec; /* when it has ended with a certain result, or 0 */
+        uint64_t kept_usec; /* when it began, if it is kept; else 0 */
+        bool is_certain; /* it has ended with such a result */
         QueryDone done;
         void *userdata;
         sd_event *event;
@@ -58,11 +58,11 @@ Query *query_free(Query *q) {
 
 static void query_finish(Query *q, QueryResult *result) {
         Backend *backends[BACKENDS_MAX];
-        bool is_kept = q->is_kept; /* the callback may free a kept query */
+        bool is_kept = q->kept_usec != 0; /* the callback may free a kept query */
 
         if (is_kept)
                 query_stop(q);
-        q->certain_usec = result->certain ? now_monotonic() : 0;
+        q->is_certain = result->certain;
         for (size_t i = 0; i < q->n; i++)
                 backends[i] = q->parts[i].backend;
         result->backends = backends;
@@ -333,7 +333,7 @@ void query_wait_for_all(Query *q) {
 }
 
 void query_keep(Query *q) {
-        q->is_kept = true;
+        q->kept_usec = now_monotonic();
 }
 
 static bool is_same_lookup(const Query *q, const Backends *backends, const TaskRequest *request) {
@@ -353,13 +353,13 @@ static int on_repetition(sd_event_source *source, void *userdata) {
 
 bool query_hand_over(
         Query *q, const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata) {
-        bool is_fresh = q->certain_usec != 0 && now_monotonic() < q->certain_usec + QUERY_KEPT_USEC;
+        bool is_fresh = q->is_certain && now_monotonic() < q->kept_usec + QUERY_KEPT_USEC;
 
-        assert(q->is_kept);
+        assert(q->kept_usec != 0);
         if (!is_fresh || !is_same_lookup(q, backends, request) ||
                 sd_event_add_defer(q->event, &q->repetition, on_repetition, q) < 0)
                 return false;
-        q->is_kept = false;
+        q->kept_usec = 0;
         q->done = done;
         q->userdata = userdata;
         return true;

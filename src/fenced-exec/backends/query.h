@@ -10,8 +10,9 @@
  * name. A UUID is unique and does not wait. */
 #define QUERY_GRACE_USEC (100 * USEC_PER_MSEC)
 
-/* Long enough for a callback and its handshake, and too short for a start of the domain. */
-#define QUERY_KEPT_USEC (50 * USEC_PER_MSEC)
+/* For a healthy lookup, a callback and its handshake. A slower lookup may have read the state long before its end, or have run into its own
+ * deadline. */
+#define QUERY_KEPT_USEC (100 * USEC_PER_MSEC)
 
 typedef struct Query Query;
 
@@ -56,8 +57,8 @@ void query_wait_for_all(Query *q);
 /* For a new lookup. It is not freed after its callback, so the caller must free it or hand it over. */
 void query_keep(Query *q);
 
-/* Uses a kept query in place of query_new(), if the same backends have all answered the same question within QUERY_KEPT_USEC, and one has
- * the domain. Never invokes the callback before it returns. */
+/* Uses a kept query in place of query_new(), if it began within QUERY_KEPT_USEC, has asked the same backends the same question, and has a certain
+ * result. Never invokes the callback before it returns. */
 bool query_hand_over(
         Query *q, const Backends *backends, const TaskRequest *request, QueryDone done, void *userdata);
 

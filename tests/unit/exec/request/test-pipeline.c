@@ -218,6 +218,16 @@ Test(context, a_kept_lookup_answers_only_its_own_question) {
         cr_expect_not(is_done, "never before it returns");
         loop_until(s.event, is_done);
 
+        is_done = false;
+        cr_assert_eq(query_new(all, &request, false, on_looked_up, &is_done, &q), 0);
+        query_keep(q);
+        _cleanup_(sd_event_unrefp) sd_event *idle = loop_new();
+        cr_assert_eq(sd_event_run(idle, QUERY_KEPT_USEC), 0);
+        loop_until(s.event, is_done);
+        cr_expect_not(
+                query_hand_over(q, all, &request, on_nothing, NULL), "it has just ended, but was slow");
+        query_free(q);
+
         s.here[0].error = "libvirt does not answer";
         is_done = false;
         cr_assert_eq(query_new(all, &request, false, on_looked_up, &is_done, &q), 0);
