@@ -198,7 +198,8 @@ A start is dropped in these cases:
 - The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can also kill a new QEMU by mistake.
   With such a version, the host therefore starts the guest again if the QEMU was less than a second old, or if other domains were starting or stopping
   around the time of the fence. After a *virsh destroy*, check that the guest stays off.
-- The domain was reverted to a snapshot after its fence. An edit together with a change of its snapshots looks the same.
+- The domain was reverted to a snapshot after its fence. An edit together with a change of its snapshots looks the same. A revert to an external
+  snapshot that was less than ten seconds old at the fence is not noticed.
 - The domain has migrated to a host that is not connected.
 - The domain is transient, and its definition was lost when the host rebooted.
 - The start needs the other hosts, but this host has since been made a single host.

@@ -14,6 +14,8 @@
 #include <sys/inotify.h>
 
 #define SNAPSHOT_DIR "/var/lib/libvirt/qemu/snapshot"
+/* libvirt dates a snapshot when its creation begins, rounded down to a second, and writes the files when it ends. */
+#define CREATION_USEC (10 * USEC_PER_SEC)
 
 static void snapshot_freep(virDomainSnapshotPtr *snapshot) {
         if (*snapshot)
@@ -36,9 +38,9 @@ static SnapshotKind classify_snapshot(virDomainSnapshotPtr snapshot, uint64_t ac
         if (!seconds)
                 return SNAPSHOT_OTHER;
         uint64_t created_usec = strtoull((const char *) seconds, NULL, 10) * USEC_PER_SEC;
-        /* That time is rounded down, and the creation of an external snapshot must not pass for a revert to it. */
+        /* The creation of an external snapshot must not pass for a revert to it, even if the kill has crossed it. */
         if (xml_first(top, "disks/disk[@snapshot = 'external']", ""))
-                return created_usec + USEC_PER_SEC <= accepted_usec ? SNAPSHOT_OLD : SNAPSHOT_OTHER;
+                return created_usec + CREATION_USEC <= accepted_usec ? SNAPSHOT_OLD : SNAPSHOT_OTHER;
         return created_usec <= accepted_usec ? SNAPSHOT_OLD : SNAPSHOT_NEW_INTERNAL;
 }
 
