@@ -12,7 +12,7 @@
 #define UUID "00000000-0000-4000-8000-000000000001"
 #define NOW  1798042200
 
-static const uint8_t *fields;
+static const uint8_t *fields; /* those that have not been read */
 static size_t fields_size;
 static void *value;
 
@@ -31,24 +31,19 @@ int sd_journal_get_realtime_usec(sd_journal *j, uint64_t *ret) {
         return 0;
 }
 
+void sd_journal_restart_data(sd_journal *j) {}
+
 /* The data has no terminator, and is valid until the next call. */
-int sd_journal_get_data(sd_journal *j, const char *name, const void **ret, size_t *ret_size) {
-        const uint8_t *data = fields;
-        size_t size = fields_size, n = strlen(name);
-
+int sd_journal_enumerate_available_data(sd_journal *j, const void **ret, size_t *ret_size) {
         free(TAKE(value, NULL));
-        while (size > 0) {
-                _cleanup_free_ char *field = fuzz_take_string(&data, &size);
-
-                if (strncmp(field, name, n) != 0 || field[n] != '=')
-                        continue;
-                *ret_size = strlen(field);
-                value = malloc(*ret_size);
-                check(value);
-                *ret = memcpy(value, field, *ret_size);
+        if (fields_size == 0)
                 return 0;
-        }
-        return -ENOENT;
+        _cleanup_free_ char *field = fuzz_take_string(&fields, &fields_size);
+        *ret_size = strlen(field);
+        value = malloc(*ret_size ?: 1);
+        check(value);
+        *ret = memcpy(value, field, *ret_size);
+        return 1;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

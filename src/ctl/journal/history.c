@@ -64,24 +64,35 @@ int history_select(History *h, const char *const matches[]) {
         return r < 0 ? r : sd_journal_seek_tail(h->journal);
 }
 
-static void read_field(sd_journal *j, const char *name, char *ret, size_t ret_size) {
-        size_t size, skip = strlen(name) + 1;
-        const void *data;
+/* Copies the value of FIELD=VALUE if the field has this name, and is the first that has. */
+static bool take_field(const char *data, size_t size, const char *name, char *value, size_t value_size) {
+        size_t n = strlen(name);
 
-        *ret = '\0';
-        if (sd_journal_get_data(j, name, &data, &size) >= 0 && size >= skip)
-                (void) snprintf(ret, ret_size, "%.*s", (int) (size - skip), (const char *) data + skip);
+        if (*value || size <= n || data[n] != '=' || memcmp(data, name, n) != 0)
+                return false;
+        size_t length = size - n - 1 < value_size ? size - n - 1 : value_size - 1;
+        memcpy(value, data + n + 1, length);
+        value[length] = '\0';
+        return true;
 }
 
+/* In one pass, because sd_journal_get_data() goes through the entry for each field. */
 static int read_record(sd_journal *j, HistoryRecord *ret) {
-        char duration[HISTORY_FIELD_SIZE];
+        char duration[HISTORY_FIELD_SIZE] = "";
+        const void *data;
+        size_t size;
         int r = sd_journal_get_realtime_usec(j, &ret->usec);
 
         if (r < 0)
                 return r;
         for (const HistoryField *f = history_fields; f->size > 0; f++)
-                read_field(j, f->journal_name, (char *) ret + f->offset, f->size);
-        read_field(j, "FENCE_DURATION_USEC", duration, sizeof(duration));
+                ((char *) ret)[f->offset] = '\0';
+        SD_JOURNAL_FOREACH_DATA(j, data, size) {
+                bool is_done = take_field(data, size, "FENCE_DURATION_USEC", duration, sizeof(duration));
+
+                for (const HistoryField *f = history_fields; !is_done && f->size > 0; f++)
+                        is_done = take_field(data, size, f->journal_name, (char *) ret + f->offset, f->size);
+        }
         ret->duration_usec = strtoull(duration, NULL, 10);
         return 1;
 }
