@@ -11,6 +11,12 @@ xmlDocPtr libvirt_file_parse(const char *directory, const char *name) {
         return fd >= 0 && domain_file_read(fd, &xml, &size) >= 0 ? xml_parse(xml, size) : NULL;
 }
 
+const xmlNode *libvirt_file_domain(xmlDocPtr document) {
+        const xmlNode *root = xmlDocGetRootElement(document);
+
+        return xml_is_element(root, "domain") ? root : xml_child(root, "domain");
+}
+
 static xmlDocPtr read_pool(const char *directory, const char *name, const void *userdata) {
         return libvirt_file_parse(directory, name);
 }

@@ -57,7 +57,7 @@ static GuestInterface read_interface(Gathering *g, const xmlNode *node) {
 }
 
 static void read_interfaces(Gathering *g, xmlDocPtr live, DomainFacts *domain) {
-        const xmlNode *devices = xml_child(xml_child(xmlDocGetRootElement(live), "domain"), "devices");
+        const xmlNode *devices = xml_child(libvirt_file_domain(live), "devices");
 
         for (const xmlNode *node = devices ? devices->children : NULL; node; node = node->next)
                 if (xml_is_element(node, "interface"))

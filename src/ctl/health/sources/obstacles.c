@@ -11,14 +11,22 @@
 /* The sandbox of a service that examines this host has its own /home, /tmp, /dev and network interfaces. */
 #define HOST_ROOT  "/proc/1/root"
 #define INTERFACES "/sys/class/net/"
-#define DOMAIN     "(/domain|/domstatus/domain)/"
 
 typedef struct Search {
         Gathering *gathering;
         const Mounts *mounts;
-        xmlDocPtr definition, live;
+        const xmlNode *definition, *live; /* their <domain>. live may be NULL */
         StartObstacles *found;
 } Search;
+
+/* The child of <devices> with this name that follows `previous`, or the first. XPath would take most of the time of a large status. */
+static const xmlNode *next_device(const xmlNode *domain, const char *name, const xmlNode *previous) {
+        const xmlNode *node = previous ? previous->next : xml_child(xml_child(domain, "devices"), name);
+
+        while (node && !xml_is_element(node, name))
+                node = node->next;
+        return node;
+}
 
 static bool host_lacks(const char *directory, const char *name) {
         _cleanup_free_ char *path = text_format(HOST_ROOT "%s%s", directory, name);
@@ -61,20 +69,30 @@ static char *find_source_path(const xmlNode *source) {
 
 /* Usually only the live definition lists them. */
 static void check_backing_files(const Search *s, const char *image) {
-        _cleanup_nodes_ xmlXPathObjectPtr sources =
-                xml_select(xmlDocGetRootElement(s->live ?: s->definition),
-                        DOMAIN "devices/disk[source/@file=$id]/backingStore/descendant::source", image);
-        const xmlNode *source;
+        for (const xmlNode *disk = NULL; (disk = next_device(s->live ?: s->definition, "disk", disk));) {
+                const xmlNode *chain = xml_child(disk, "backingStore");
 
-        for (int i = 0; (source = xml_item(sources, i)); i++)
-                if (is_missing(s, xml_get(source, "file")))
-                        report(s, MISSING_BACKING_FILE, "backing file", xml_get(source, "file"), "");
+                if (!xml_child(chain, "source") || !xml_is(xml_child(disk, "source"), "file", image))
+                        continue;
+                _cleanup_nodes_ xmlXPathObjectPtr sources =
+                        xml_select((xmlNodePtr) chain, "descendant::source", "");
+                const xmlNode *source;
+
+                for (int i = 0; (source = xml_item(sources, i)); i++)
+                        if (is_missing(s, xml_get(source, "file")))
+                                report(s, MISSING_BACKING_FILE, "backing file", xml_get(source, "file"), "");
+        }
+}
+
+/* The policy "requisite" helps only a migration or a restore. */
+static bool is_optional(const xmlNode *device) {
+        return xml_is(xml_child(device, "source"), "startupPolicy", "optional");
 }
 
 static void check_disk(const Search *s, const xmlNode *disk) {
         _cleanup_free_ char *path = find_source_path(xml_child(disk, "source"));
 
-        if (!path)
+        if (!path || is_optional(disk))
                 return;
         if (!is_missing(s, path))
                 check_backing_files(s, path);
@@ -84,64 +102,62 @@ static void check_disk(const Search *s, const xmlNode *disk) {
                 report(s, MISSING_MEDIUM, "medium", path, xml_get(xml_child(disk, "target"), "dev"));
 }
 
-static void check_file(const Search *s, const char *kind, const xmlNode *node) {
-        _cleanup_(xmlFreep) xmlChar *path = xmlNodeGetContent(node);
-
-        if (path && is_missing(s, (const char *) path))
-                report(s, MISSING_FILE, kind, (const char *) path, "");
-}
-
 static void check_boot_file(const Search *s, const xmlNode *node) {
-        check_file(s, (const char *) node->name, node);
+        static const char *const kinds[] = { "kernel", "initrd", "dtb", "loader" };
+
+        for (size_t i = 0; i < ELEMENTSOF(kinds); i++) {
+                _cleanup_(xmlFreep) xmlChar *path =
+                        xml_is_element(node, kinds[i]) ? xmlNodeGetContent(node) : NULL;
+
+                if (path && is_missing(s, (const char *) path))
+                        report(s, MISSING_FILE, kinds[i], (const char *) path, "");
+        }
 }
 
-static void check_folder(const Search *s, const xmlNode *node) {
-        check_file(s, "shared directory", node);
+static void check_folder(const Search *s, const xmlNode *filesystem) {
+        const char *path = xml_get(xml_child(filesystem, "source"), "dir");
+
+        if (xml_is(filesystem, "type", "mount") && is_missing(s, path))
+                report(s, MISSING_FILE, "shared directory", path, "");
 }
 
-static void check_bridge(const Search *s, const xmlNode *source) {
-        const char *name = xml_get(source, "bridge");
+static void check_bridge(const Search *s, const xmlNode *interface) {
+        const char *name = xml_get(xml_child(interface, "source"), "bridge");
 
+        /* A bridge of Open vSwitch need not be an interface of the kernel. */
+        if (!xml_is(interface, "type", "bridge") || xml_child(interface, "virtualport"))
+                return;
         /* Without the loopback device, the interfaces are hidden. */
         if (!strchr(name, '/') && host_lacks(INTERFACES, name) && !host_lacks(INTERFACES, "lo"))
                 report(s, MISSING_BRIDGE, "bridge", name, "");
 }
 
+static void check_devices(
+        const Search *s, const char *name, void (*check)(const Search *s, const xmlNode *device)) {
+        for (const xmlNode *device = NULL; (device = next_device(s->definition, name, device));)
+                check(s, device);
+}
+
 static void find_missing_files(const Search *s) {
-        static const struct {
-                const char *xpath;
-                void (*check)(const Search *s, const xmlNode *node);
-        } needs[] = {
-                /* The policy "requisite" helps only a migration or a restore. */
-                { DOMAIN "devices/disk[not(source/@startupPolicy='optional')]", check_disk },
-                { DOMAIN "os/*[self::kernel or self::initrd or self::dtb or self::loader]",
-                        check_boot_file },
-                { DOMAIN "devices/filesystem[@type='mount']/source/@dir", check_folder },
-                /* A bridge of Open vSwitch need not be an interface of the kernel. */
-                { DOMAIN "devices/interface[@type='bridge' and not(virtualport)]/source", check_bridge },
-        };
+        const xmlNode *os = xml_child(s->definition, "os");
 
         if (access(HOST_ROOT "/", F_OK) < 0)
                 return;
-        for (size_t i = 0; i < ELEMENTSOF(needs); i++) {
-                _cleanup_nodes_ xmlXPathObjectPtr nodes =
-                        xml_select(xmlDocGetRootElement(s->definition), needs[i].xpath, "");
-                const xmlNode *node;
-
-                for (int j = 0; (node = xml_item(nodes, j)); j++)
-                        needs[i].check(s, node);
-        }
+        check_devices(s, "disk", check_disk);
+        for (const xmlNode *node = os ? os->children : NULL; node; node = node->next)
+                check_boot_file(s, node);
+        check_devices(s, "filesystem", check_folder);
+        check_devices(s, "interface", check_bridge);
 }
 
 /* libvirt has a status file for each network and pool that it has started, and starts no domain that needs another. */
 static const struct {
-        const char *sources, *attribute;
+        const char *device, *type, *attribute;
         const char *status_dir, *definition_dir;
 } resources[_RESOURCE_KIND_MAX] = {
-        [RESOURCE_NETWORK] = { DOMAIN "devices/interface[@type='network']/source", "network",
-                "/run/libvirt/network", LIBVIRT_DEFINITION_DIR "/networks" },
-        [RESOURCE_POOL] = { DOMAIN "devices/disk[@type='volume']/source[not(@startupPolicy='optional')]",
-                "pool", "/run/libvirt/storage", POOL_DEFINITION_DIR },
+        [RESOURCE_NETWORK] = { "interface", "network", "network", "/run/libvirt/network",
+                LIBVIRT_DEFINITION_DIR "/networks" },
+        [RESOURCE_POOL] = { "disk", "volume", "pool", "/run/libvirt/storage", POOL_DEFINITION_DIR },
 };
 
 static bool lacks_file(const char *directory, const char *prefix, const char *name) {
@@ -162,25 +178,22 @@ static bool is_inactive(ResourceKind kind, const char *name) {
 }
 
 static InactiveResource find_inactive(const Search *s) {
-        for (ResourceKind kind = RESOURCE_NONE + 1; kind < _RESOURCE_KIND_MAX; kind++) {
-                _cleanup_nodes_ xmlXPathObjectPtr sources =
-                        xml_select(xmlDocGetRootElement(s->definition), resources[kind].sources, "");
-                const xmlNode *source;
+        for (ResourceKind kind = RESOURCE_NONE + 1; kind < _RESOURCE_KIND_MAX; kind++)
+                for (const xmlNode *device = NULL;
+                        (device = next_device(s->definition, resources[kind].device, device));) {
+                        const char *name = xml_get(xml_child(device, "source"), resources[kind].attribute);
 
-                for (int i = 0; (source = xml_item(sources, i)); i++) {
-                        const char *name = xml_get(source, resources[kind].attribute);
-
-                        if (is_inactive(kind, name))
+                        if (xml_is(device, "type", resources[kind].type) && !is_optional(device) &&
+                                is_inactive(kind, name))
                                 return (InactiveResource){ kind, gathering_copy(s->gathering, name),
                                         !lacks_file(resources[kind].definition_dir, "", name) };
                 }
-        }
         return (InactiveResource){};
 }
 
 StartObstacles obstacles_find(Gathering *g, const Mounts *mounts, xmlDocPtr definition, xmlDocPtr live) {
         StartObstacles found = {};
-        const Search s = { g, mounts, definition, live, &found };
+        const Search s = { g, mounts, libvirt_file_domain(definition), libvirt_file_domain(live), &found };
 
         find_missing_files(&s);
         gathering_keep(g, found.missing);
