@@ -18,7 +18,7 @@ static const struct {
         { gather_departures, SCOPE_EXECUTOR },
         { gather_waiting, SCOPE_EXECUTOR },
         { gather_host_files, SCOPE_HOST },
-        { gather_imported, SCOPE_HOST },
+        { gather_imported, SCOPE_CONFIGURATION },
         { gather_directories, SCOPE_HOST },
         { gather_domains, SCOPE_HOST },
         { gather_stayed_off, SCOPE_HOST },

@@ -257,7 +257,7 @@ static void print_text(const Explanation *e) {
 static int explain(const char *requester, const char *action, const char *target, bool json) {
         _cleanup_(explanation_done) Explanation e = { .action = action };
 
-        if (health_load_scope(HEALTH_TIMEOUT_USEC, SCOPE_HOST, TRY_NOTHING, &e.health) == -EACCES)
+        if (health_load_scope(HEALTH_TIMEOUT_USEC, SCOPE_CONFIGURATION, TRY_NOTHING, &e.health) == -EACCES)
                 return output_error(json, "permission-denied",
                         "polkit does not allow " POLKIT_ACTION_EXPLAIN ". Run this command as root.");
         e.domains = domain_probe(HEALTH_TIMEOUT_USEC);

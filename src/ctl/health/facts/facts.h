@@ -21,6 +21,7 @@
 
 typedef enum FactScope {
         SCOPE_EXECUTOR, /* assumes that requests reach the executor */
+        SCOPE_CONFIGURATION, /* likewise, but finds every file that differs from what the executor has loaded */
         SCOPE_HOST,
         SCOPE_SITE, /* with what the peers find on themselves */
 } FactScope;

@@ -31,7 +31,7 @@ static const RuleRow rules[] = {
         { judge_helpers, SCOPE_HOST },
         { judge_trials, SCOPE_HOST },
         { judge_failed_units, SCOPE_HOST },
-        { judge_imported, SCOPE_HOST },
+        { judge_imported, SCOPE_CONFIGURATION },
         { judge_path_units, SCOPE_HOST },
         { judge_start_obstacles, SCOPE_HOST },
         { judge_requesters, SCOPE_HOST },
