@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Finds the members' images whose owner libvirt resets, and that are on a shared file system. The domains and pools are read from libvirt's files,
- * and only child processes touch an image, since its server may hang. */
+ * and only child processes touch an image that may have a server, since that may hang. */
 
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/xml.h"
+#include "disks/path-walk.h"
 #include "doctor/sources.h"
 #include "qemu/domain-files.h"
 #include "qemu/relabel.h"
@@ -105,7 +106,15 @@ static bool has_image(const Images *images, const MemberFacts *member, const cha
         return false;
 }
 
-static void add_images(Images *images, const MemberFacts *member, bool of_definition) {
+/* Saves a process for each such image. */
+static bool is_local_file(const Mounts *mounts, const char *path) {
+        ResolvedPath resolved;
+
+        return path_resolve("/proc/1/root", mounts, path, WALK_UNTIL_REMOTE, &resolved) >= 0 &&
+               resolved.type == S_IFREG;
+}
+
+static void add_images(Images *images, const Mounts *mounts, const MemberFacts *member, bool of_definition) {
         _cleanup_(xmlFreeDocp) xmlDocPtr document = libvirt_file_parse(
                 of_definition ? LIBVIRT_DEFINITION_DIR : LIBVIRT_STATUS_DIR, member->name);
         _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(document);
@@ -114,7 +123,7 @@ static void add_images(Images *images, const MemberFacts *member, bool of_defini
         for (int i = 0; (source = xml_item(sources, i)); i++) {
                 _cleanup_free_ char *path = find_file(source);
 
-                if (!path || has_image(images, member, path))
+                if (!path || has_image(images, member, path) || is_local_file(mounts, path))
                         continue;
                 images->list = must(array_grow(images->list, images->n, sizeof(*images->list)));
                 images->list[images->n++] = (Image){ member, TAKE(path, NULL), of_definition,
@@ -229,21 +238,23 @@ static void keep_shared(Gathering *g, const Images *images, CostlyFacts *costly)
 
 void gather_images(Gathering *g, CostlyFacts *costly) {
         _cleanup_(images_done) Images images = {};
+        _cleanup_(mounts_done) Mounts mounts = {};
         const HostFacts *f = &g->facts;
 
         if (!costly->libvirt || !may_start_elsewhere(f))
                 return;
         if (!libvirt_restores_owners())
                 return;
+        (void) mounts_read("", &mounts);
         for (size_t i = 0; i < f->n_members; i++) {
                 const MemberFacts *member = &f->members[i];
 
                 if (facts_find_member(f, member->uuid) != member)
                         continue;
                 if (member->domain.stored.is_read)
-                        add_images(&images, member, true);
+                        add_images(&images, &mounts, member, true);
                 if (member->domain.live.is_read)
-                        add_images(&images, member, false);
+                        add_images(&images, &mounts, member, false);
         }
         /* Each image takes a process. */
         for (size_t i = 0; i < images.n; i += IMAGES_AT_ONCE) {
