@@ -46,13 +46,13 @@ static PolicyDomain domain_of(const Party *p) {
 }
 
 static void add_domain_word(Access *a, const char *word) {
-        bool is_label = policy_word_is_label(word);
+        bool is_label = policy_word_is_label(word), is_uuid = conf_list_is_uuid(word);
         char uuid[WIRE_UUID_SIZE + 1];
 
         for (size_t i = 0; i < a->n_targets; i++) {
                 const PolicyDomain domain = domain_of(&a->parties[i]);
 
-                if (is_label ? streq(word, domain.name) : policy_word_matches(word, &domain))
+                if (is_uuid ? policy_word_matches(word, &domain) : streq(word, domain.name))
                         return;
         }
         if (is_label)
@@ -136,31 +136,54 @@ typedef struct Rights {
         uint8_t at[_MOMENT_MAX];
 } Rights;
 
-static void ask_policy(
-        const Access *a, const Policy *policy, Moment when, const Party *requester, Rights *rights) {
-        for (size_t i = 0; i < ELEMENTSOF(actions); i++) {
-                PolicyScope scope;
+static bool have_common_group(size_t n_groups, const PolicyGroupSet *a, const PolicyGroupSet *b) {
+        for (size_t i = 0; 64 * i < n_groups; i++)
+                if (a->bits[i] & b->bits[i])
+                        return true;
+        return false;
+}
 
-                policy_scope(policy, &requester->as[when], actions[i], &scope);
-                for (size_t k = 0; k < a->n_targets; k++) {
-                        const PolicyDomain target = domain_of(&a->parties[k]);
+/* groups: those of each target. Most are in none of the requester's, so the policy is not asked about them. */
+static void ask_policy(const Access *a, const Policy *policy, Moment when, const PolicyGroupSet *groups,
+        const Party *requester, Rights *rights) {
+        size_t n_groups = policy_n_groups(policy);
+        PolicyScope scopes[ELEMENTSOF(actions)];
 
-                        if (policy_scope_check(&scope, &target) == VERDICT_ALLOW)
+        for (size_t i = 0; i < ELEMENTSOF(actions); i++)
+                policy_scope(policy, &requester->as[when], actions[i], &scopes[i]);
+        for (size_t k = 0; k < a->n_targets; k++) {
+                if (n_groups > 0 && !have_common_group(n_groups, &scopes->sources, &groups[k]))
+                        continue;
+                const PolicyDomain target = domain_of(&a->parties[k]);
+
+                for (size_t i = 0; i < ELEMENTSOF(actions); i++)
+                        if (policy_scope_check(&scopes[i], &target) == VERDICT_ALLOW)
                                 rights[k].at[when] |= (uint8_t) (1U << actions[i]);
-                }
         }
+}
+
+static void ask_about_all(const Access *a, const Policy *policy, Moment when, Rights *all) {
+        _cleanup_free_ PolicyGroupSet *groups = must(calloc(a->n_targets, sizeof(*groups)));
+
+        for (size_t k = 0; k < a->n_targets; k++) {
+                const PolicyDomain target = domain_of(&a->parties[k]);
+
+                groups[k] = policy_groups_of(policy, &target);
+        }
+        for (size_t i = 0; i < a->n_parties; i++)
+                ask_policy(a, policy, when, groups, &a->parties[i], all + i * a->n_targets);
 }
 
 /* One line of n_targets for each party. A key from an address has only what differs from that key anywhere. */
 static Rights *find_rights(const Access *a, const Policy *before, const Policy *after) {
         Rights *all = must(calloc(a->n_parties, a->n_targets * sizeof(*all)));
 
+        ask_about_all(a, before, BEFORE, all);
+        ask_about_all(a, after, AFTER, all);
         for (size_t i = 0; i < a->n_parties; i++) {
                 const Party *p = &a->parties[i];
                 Rights *line = all + i * a->n_targets;
 
-                ask_policy(a, before, BEFORE, p, line);
-                ask_policy(a, after, AFTER, p, line);
                 for (size_t k = 0; p->anywhere > 0 && k < a->n_targets; k++)
                         if (memcmp(&line[k], &all[p->anywhere * a->n_targets + k], sizeof(*line)) == 0)
                                 line[k] = (Rights){};

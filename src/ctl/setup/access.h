@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Who gains, loses and keeps access through a change of groups or keys. It asks the policy before and after about every requester,
- * target and action. No I/O. */
+/* Who gains, loses and keeps access through a change of groups or keys. It asks the policy before and after about every requester
+ * and action, for the targets in the requester's groups. No I/O. */
 
 #include "setup/domains.h"
 #include "setup/key-files.h"
