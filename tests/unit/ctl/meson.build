@@ -21,6 +21,7 @@ ctl_tests = {
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],
+        'obstacles': [ctl_dep],
         'output': [ctl_dep],
         'power-words': [ctl_dep],
         'program': [shared_dep],
