@@ -179,7 +179,7 @@ Locations libvirt_locate_host(Libvirt *libvirt) {
         Locations locations = {};
 
         if (is_system_qemu(libvirt) && libvirt->helper != HELPER_DESTROYING)
-                (void) ask_for_locations(libvirt, "", 0, &locations);
+                (void) ask_for_locations(libvirt, "", LOCATE_USEC / USEC_PER_MSEC, &locations);
         return locations;
 }
 
