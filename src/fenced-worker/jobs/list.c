@@ -177,8 +177,8 @@ static int finish_list(Listing *listing) {
 }
 
 /* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID.
- * only_shared: NULL for all domains, or the result of libvirt_locate_host(). */
-static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared) {
+ * only_shared: NULL for all domains, or the host for libvirt_is_shared(). */
+static int list_records(Libvirt *libvirt, Job *job, const StorageHost *only_shared) {
         size_t n_used = 0;
         bool needs_transient = job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
@@ -267,6 +267,10 @@ int libvirt_list_shared(Libvirt *libvirt, Job *job) {
                         return r;
                 job->result.backend.lacks_corosync = corosync == PRESENCE_NO;
         }
-        _cleanup_(locations_done) Locations host = libvirt_locate_host(libvirt);
+        _cleanup_(locations_done) Locations locations = libvirt_locate_host(libvirt);
+        _cleanup_(mounts_done) Mounts mounts = {};
+        const StorageHost host = { .locations = &locations,
+                .mounts = mounts_read("", &mounts) >= 0 ? &mounts : NULL };
+
         return list_records(libvirt, job, &host);
 }

@@ -102,7 +102,7 @@ static bool can_do_without_helper(const Libvirt *libvirt, const ChangeReply *fai
                libvirt->version < VERSION_SHARED_FILESYSTEMS;
 }
 
-/* host: only is_stored, may_have_copy and the locations, which may be NULL or empty. */
+/* host: only is_stored, may_have_copy, the mounts and the locations, which may be NULL or empty. */
 static bool has_local_storage(Libvirt *libvirt, Libvirt *helper, const char *xml, StorageHost host,
         char why[static STORAGE_WHY_SIZE]) {
         _cleanup_(locations_done) Locations asked = {};
@@ -184,12 +184,11 @@ Locations libvirt_locate_host(Libvirt *libvirt) {
 }
 
 /* The worker resolves the paths itself. fenced-change is asked about a domain only if that does not show its disks to be local. */
-bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const Locations *host) {
+bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const StorageHost *host) {
         _cleanup_free_ char *stored = stored_definition(libvirt, domain);
         char why[STORAGE_WHY_SIZE];
 
-        return !(host->data &&
-                       is_domain_local(libvirt, domain, stored, (StorageHost){ .locations = host }, why)) &&
+        return !(host->locations->data && is_domain_local(libvirt, domain, stored, *host, why)) &&
                !is_domain_local(libvirt, domain, stored, (StorageHost){}, why);
 }
 

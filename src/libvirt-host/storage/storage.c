@@ -223,16 +223,19 @@ static bool are_definitions_local(DiskCheck *check, const char *xml, char ret_wh
 StorageVerdict storage_judge(
         const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(locations_done) Locations own = {};
+        _cleanup_(mounts_done) Mounts own_mounts = {};
         DiskCheck check = { .host = host };
         bool local;
         int r;
 
-        r = search_begin(host->root, &check.search);
+        r = host->mounts ? 0 : mounts_read(host->root, &own_mounts);
         if (r < 0) {
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "this host's mount table cannot be read: %s",
                         strerror(-r));
                 return STORAGE_UNDECIDED;
         }
+        check.search =
+                (StorageSearch){ .root = host->root, .mounts = host->mounts ? *host->mounts : own_mounts };
         r = host->locations ? 0 : locations_collect(host->root, "", &own);
         if (r < 0)
                 (void) snprintf(
@@ -240,7 +243,6 @@ StorageVerdict storage_judge(
         check.search.locations = host->locations ?: &own;
         check.search.skips_qemu_conf = !host->locations;
         local = r >= 0 && are_definitions_local(&check, xml, ret_why);
-        search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));
         return local                                ? STORAGE_LOCAL

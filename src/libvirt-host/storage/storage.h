@@ -14,6 +14,8 @@ typedef struct StorageHost {
         void *userdata;
         /* From fenced-change. NULL: the exports and paths are read with the caller's privileges, and qemu.conf only if they suffice. */
         const Locations *locations;
+        /* For a caller that judges many domains in one go. NULL: the table is read. */
+        const Mounts *mounts;
         /* The XML is the stored definition. Only matters if the locations lack that. */
         bool is_stored;
         /* Another host may run a copy of the domain. A further shareable disk then counts too, since both would write to it. */
