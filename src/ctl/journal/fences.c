@@ -42,6 +42,22 @@ FenceAttempt *history_read_attempts(History *h, uint64_t now_usec, size_t *ret_n
         return list;
 }
 
+/* A slow restart begins before its request is recorded as off-proven, so the time of the record would not do. */
+uint64_t history_last_left_off(History *h, const char *uuid) {
+        _cleanup_free_ char *target = text_format("FENCE_TARGET_UUID=%s", uuid);
+        const char *const matches[] = { target, ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven",
+                "FENCE_RESULT=already-off", "FENCE_RESULT=off-start-failed", NULL };
+        HistoryRecord record;
+
+        if (!h || history_select(h, matches) < 0)
+                return 0;
+        /* The host of the guest knows how a forwarded reboot has ended, and by its clock the start may precede this host's record. */
+        while (history_previous(h, &record) > 0)
+                if (!history_record_is_interim(&record) || !streq(record.backend, "host"))
+                        return record.usec - min_usec(record.duration_usec, record.usec);
+        return 0;
+}
+
 /* An address or a subnet may use any key, so every request over the network counts for it. */
 uint64_t history_sources_last_asked(History *h, const GroupFile *group, const char *action) {
         const ConfWords *sources = &group->words[GROUP_SOURCES];

@@ -24,5 +24,8 @@ bool fence_attempt_of(const HistoryRecord *record, FenceAttempt *ret);
 enum { FENCE_ATTEMPTS_MAX = 1024 };
 FenceAttempt *history_read_attempts(History *h, uint64_t now_usec, size_t *ret_n);
 
+/* When the last request began that has left the domain off, or found it so. 0 if there is none. h may be NULL. */
+uint64_t history_last_left_off(History *h, const char *uuid);
+
 /* When a requester that is not known as a domain last used one of the group's Sources=. action: "FENCE_ACTION=...", or NULL for any. */
 uint64_t history_sources_last_asked(History *h, const GroupFile *group, const char *action);

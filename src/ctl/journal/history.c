@@ -5,27 +5,17 @@
 #include "audit/audit.h"
 #include "basic/names.h"
 #include "protocol/wire.h"
-#include "util/output.h"
 
 #include <pwd.h>
-#include <search.h>
 #include <stdio.h>
 #include <systemd/sd-journal.h>
 
-enum { MATCH_SIZE = 96, RECENT_FENCES_MAX = 4096 };
+enum { MATCH_SIZE = 96 };
 
 static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER, POWER_USER };
 
-typedef struct DomainFences {
-        char uuid[WIRE_UUID_SIZE + 1]; /* first, since it is the key */
-        uint64_t last_usec, left_off_usec;
-        bool is_searched; /* also beyond the recent fences */
-} DomainFences;
-
 struct History {
         sd_journal *journal;
-        void *fences; /* a tree of DomainFences */
-        enum { FENCES_UNREAD = 0, FENCES_RECENT, FENCES_ALL } fences_read;
         char authors[ELEMENTSOF(authors)][MATCH_SIZE]; /* "" for a user that does not exist */
 };
 
@@ -52,10 +42,8 @@ int history_open(History **ret) {
 }
 
 History *history_free(History *h) {
-        if (!h)
-                return NULL;
-        sd_journal_close(h->journal);
-        tdestroy(h->fences, free);
+        if (h)
+                sd_journal_close(h->journal);
         free(h);
         return NULL;
 }
@@ -166,75 +154,8 @@ uint64_t history_time_of_newest(History *h) {
                  : 0;
 }
 
-static int compare_uuids(const void *a, const void *b) {
-        return strcmp(a, b);
-}
-
-static DomainFences *get_domain(History *h, const char *uuid) {
-        DomainFences **found = tfind(uuid, &h->fences, compare_uuids);
-
-        if (found)
-                return *found;
-        DomainFences *domain = must(calloc(1, sizeof(*domain)));
-        COPY_STRING(domain->uuid, uuid);
-        (void) must(tsearch(domain, &h->fences, compare_uuids));
-        return domain;
-}
-
-/* For the records from the newest to the oldest. */
-static void note_fence(DomainFences *domain, const HistoryRecord *record) {
-        /* The host of the guest knows how a forwarded reboot has ended, and by its clock the start may precede this host's record. */
-        bool may_run = streq(record->result, "rebooted") ||
-                       (history_record_is_interim(record) && streq(record->backend, "host"));
-
-        if (domain->last_usec == 0)
-                domain->last_usec = record->usec;
-        /* A slow restart begins before its request is recorded as off-proven, so the time of the record would not do. */
-        if (domain->left_off_usec == 0 && !may_run)
-                domain->left_off_usec = record->usec - min_usec(record->duration_usec, record->usec);
-}
-
-/* Returns true if it has read all that match. wanted: NULL, or the domain with whose left_off_usec it ends. */
-static bool read_fences(History *h, const char *const matches[], size_t n_max, const DomainFences *wanted) {
-        HistoryRecord record;
-
-        if (history_select(h, matches) < 0)
-                return false;
-        for (size_t n = 0; n < n_max && (!wanted || wanted->left_off_usec == 0); n++) {
-                int r = history_previous(h, &record);
-
-                if (r <= 0)
-                        return r == 0;
-                if (wire_is_uuid(record.target_uuid))
-                        note_fence(get_domain(h, record.target_uuid), &record);
-        }
-        return false;
-}
-
-/* A search for one domain's fence goes through its queries too, and takes as long as reading ten fences of any domain. */
-static const DomainFences *find_fences(History *h, const char *uuid) {
-        DomainFences *domain = get_domain(h, uuid);
-        char target[MATCH_SIZE];
-
-        if (h->fences_read == FENCES_UNREAD)
-                h->fences_read = read_fences(h, (const char *const[]){ HISTORY_FENCES, NULL },
-                                         RECENT_FENCES_MAX, NULL)
-                                         ? FENCES_ALL
-                                         : FENCES_RECENT;
-        if (h->fences_read == FENCES_ALL || domain->left_off_usec != 0 || TAKE(domain->is_searched, true))
-                return domain;
-        (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
-        (void) read_fences(h, (const char *const[]){ target, HISTORY_FENCES, NULL }, 1, domain);
-        (void) read_fences(h, (const char *const[]){ target, HISTORY_LEFT_OFF, NULL }, SIZE_MAX, domain);
-        return domain;
-}
-
-uint64_t history_last_left_off(History *h, const char *uuid) {
-        return h && wire_is_uuid(uuid) ? find_fences(h, uuid)->left_off_usec : 0;
-}
-
 MemberHistory history_of_member(History *h, const char *uuid) {
-        char source[MATCH_SIZE];
+        char source[MATCH_SIZE], target[MATCH_SIZE];
         MemberHistory m = {};
 
         if (!uuid || !wire_is_uuid(uuid))
@@ -243,7 +164,8 @@ MemberHistory history_of_member(History *h, const char *uuid) {
         if (!h)
                 return m;
         (void) snprintf(source, sizeof(source), "FENCE_SOURCE_UUID=%s", uuid);
+        (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
         m.asked_usec = history_time_of_last(h, (const char *const[]){ source, NULL });
-        m.fenced_usec = find_fences(h, uuid)->last_usec;
+        m.fenced_usec = history_time_of_last(h, (const char *const[]){ target, HISTORY_FENCES, NULL });
         return m;
 }

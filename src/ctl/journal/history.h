@@ -12,10 +12,9 @@
         "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
                 "FENCE_ACTION=host-on"
 #define HISTORY_HOST_EVENTS ("MESSAGE_ID=" MESSAGE_ID_HOST_EVENT)
-#define HISTORY_LEFT_OFF                                                                        \
+#define HISTORY_FENCES                                                                          \
         ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven", "FENCE_RESULT=already-off", \
-                "FENCE_RESULT=off-start-failed"
-#define HISTORY_FENCES HISTORY_LEFT_OFF, "FENCE_RESULT=rebooted"
+                "FENCE_RESULT=rebooted", "FENCE_RESULT=off-start-failed"
 
 typedef struct History History;
 
@@ -29,12 +28,8 @@ typedef struct MemberHistory {
         uint64_t proven_usec; /* it was last the target of a successful "test --real" on this host */
 } MemberHistory;
 
-/* Uses the journal's indexes, so the time does not depend on the number of records. The fences are those of the first call of this
- * function or the next. h and uuid may be NULL. */
+/* Uses the journal's indexes, so the time does not depend on the number of records. h and uuid may be NULL. */
 MemberHistory history_of_member(History *h, const char *uuid);
-
-/* When the last request began that has left the domain off, or found it so. 0 if there is none. h may be NULL. */
-uint64_t history_last_left_off(History *h, const char *uuid);
 
 /* Selects the genuine audit records that match, and moves behind the newest. `matches` is a NULL-terminated list of
  * FIELD=VALUE; different fields are ANDed, and values of the same field are ORed, as are the lists between "+". */

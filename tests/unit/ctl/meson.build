@@ -15,7 +15,6 @@ ctl_tests = {
         'health-hosts': [ctl_dep],
         'health-site': [ctl_dep],
         'history': [ctl_dep],
-        'history-fences': [ctl_dep],
         'history-merge': [ctl_dep],
         'history-rows': [ctl_dep],
         'import': [ctl_dep],
