@@ -48,10 +48,10 @@ typedef struct HostAnswer {
         const char *error; /* then: why not */
 } HostAnswer;
 
-/* Runs this command of fence-virtctl on each peer, over ssh, and calls `each` for every host. Returns NULL, or why the hosts cannot be
+/* Runs fence-virtctl with these arguments on each peer, over ssh, and calls `each` for every host. Returns NULL, or why the hosts cannot be
  * listed; the caller frees that. */
-char *all_hosts_ask(
-        const char *const argv[], void (*each)(const HostAnswer *answer, void *userdata), void *userdata);
+char *all_hosts_ask(const char *const arguments[], void (*each)(const HostAnswer *answer, void *userdata),
+        void *userdata);
 
 /* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

@@ -246,49 +246,33 @@ int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
         return EXIT_SUCCESS;
 }
 
-typedef struct Question {
-        char *error;
-        CommandRun run; /* unless there is an error, or the host is this one */
-} Question;
-
 /* Returns like site_run(). */
-static char *await_answer(const SiteHost *h, const char *const argv[], CommandRun run, json_object **ret) {
+static char *ask_host(SiteHost *h, const char *const arguments[], json_object **ret) {
         _cleanup_(bytes_done) Bytes output = {};
-        WAITING_FOR(0, "fence-virtctl %s on %s", argv[1], h->name);
 
-        char *error = site_finish(h, argv[0], run, &output, &(bool){ false });
+        char *error = site_log_in(h);
+        if (error)
+                return error;
+        WAITING_FOR(0, "fence-virtctl %s on %s", arguments[0], h->name);
+        error = site_run_script(h, "exec " SBINDIR "/fence-virtctl \"$@\"", arguments, (Bytes){}, &output);
         if (error)
                 return error;
         *ret = site_parse_json(output);
         return *ret ? NULL : text_format("It printed no result.");
 }
 
-char *all_hosts_ask(
-        const char *const argv[], void (*each)(const HostAnswer *answer, void *userdata), void *userdata) {
+char *all_hosts_ask(const char *const arguments[], void (*each)(const HostAnswer *answer, void *userdata),
+        void *userdata) {
         _cleanup_(all_hosts_done) AllHosts a = { .command = &(RepeatedCommand){} };
         char *why = list_hosts(&a) ?: order_hosts(&a);
-        Question questions[NODES_MAX] = {};
 
-        if (why)
-                return why;
-        /* The logins take turns, since they may prompt. Each host works on its answer meanwhile. */
-        for (size_t i = 0; i < a.site.n; i++) {
-                SiteHost *h = &a.site.hosts[i];
-
-                questions[i].error = site_log_in(h);
-                if (!h->local && !questions[i].error)
-                        questions[i].run = site_start(h, argv, (Bytes){});
-        }
-        for (size_t i = 0; i < a.site.n; i++) {
-                const SiteHost *h = &a.site.hosts[i];
+        for (SiteHost *h = a.site.hosts; !why && h < a.site.hosts + a.site.n; h++) {
                 HostAnswer answer = { h->name, h->local };
-                _cleanup_free_ char *error = questions[i].error;
+                _cleanup_free_ char *error = h->local ? NULL : ask_host(h, arguments, &answer.document);
 
-                if (!h->local && !error)
-                        error = await_answer(h, argv, questions[i].run, &answer.document);
                 answer.error = error;
                 each(&answer, userdata);
                 json_object_put(answer.document);
         }
-        return NULL;
+        return why;
 }

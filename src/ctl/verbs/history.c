@@ -159,8 +159,8 @@ static char *ask_all_hosts(Listing *l, const Arguments *a) {
         _cleanup_free_ char *since = text_format("--since=@%lld", (long long) a->since),
                             *limit = text_format("--limit=%u", n);
 
-        return all_hosts_ask((const char *const[]){ SBINDIR "/fence-virtctl", "history", "--json", since,
-                                     limit, "--", a->domain, NULL },
+        return all_hosts_ask(
+                (const char *const[]){ "history", "--json", since, limit, "--", a->domain, NULL },
                 take_answer, l);
 }
 
