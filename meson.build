@@ -160,8 +160,8 @@ endif
 if want_host
         # In the layout of the source tree, which the links between these files assume.
         docdir = datadir / 'doc' / 'fence-virt-host'
-        install_data('HACKING.md', 'NEWS', 'README.md', install_dir: docdir)
-        install_subdir('docs', install_dir: docdir)
+        install_data('NEWS', 'README.md', install_dir: docdir)
+        install_subdir('docs', exclude_directories: 'internals', install_dir: docdir)
 endif
 subdir('man')
 subdir('tests')

@@ -34,7 +34,7 @@ is at another step of its rotation.
 # KEY TYPES
 
 fence_virtd's protocol, _v1_, does not authenticate the reply, so an on-path attacker can forge a report that a machine is
-off. fence-virt's protocol, _FX2_ (specified in _docs/fx2.md_), does. The key determines which is used:
+off. fence-virt's protocol, _FX2_, does. The key determines which is used:
 
 *FX2-only key*
 	The line _FENCE-FX2-KEY_, then at least 32 bytes in base64. *Only this type guarantees authentic replies.* The legacy

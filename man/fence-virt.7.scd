@@ -20,7 +20,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :< the terms, and what to decide first
 |  _setup.md_, _transports.md_
 :  installing, and fencing a first guest
-|  _two-hosts.md_, _several-hosts.md_, _amqp.md_, _sbd.md_
+|  _several-hosts.md_, _amqp.md_, _sbd.md_
 :  connecting hosts and power devices
 |  _shared-storage.md_
 :  labelling images, disk locking
@@ -32,7 +32,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :  status, history, Prometheus, Cockpit
 |  _maintenance.md_
 :  maintenance, upgrade, backup, removal
-|  _runbook.md_, _troubleshooting.md_
+|  _runbook.md_
 :  *when a host is lost or a fence fails*
 |  _migration.md_, _ansible.md_, _other-platforms.md_
 :  fence_virtd, Ansible, oVirt and others

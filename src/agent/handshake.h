@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The guest's side of the mutual authentication (docs/fx2.md). Uses no I/O, clock or random source.
+/* The guest's side of the mutual authentication (docs/internals/fx2.md). Uses no I/O, clock or random source.
  *
  *   HANDSHAKE_PROOF --valid response to our challenge--> HANDSHAKE_PROVED (then see reply-parser.h)
  *        '--anything else--> HANDSHAKE_REFUSED

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Waits for a request without holding the serial device, which all agents of a guest share: docs/fx2.md, section 10. */
+/* Waits for a request without holding the serial device, which all agents of a guest share: docs/internals/fx2.md, section 10. */
 
 #include "request.h"
 

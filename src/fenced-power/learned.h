@@ -2,7 +2,7 @@
 #pragma once
 
 /* What a check has found out while the host was up, so that its loss needs no name server and few requests. This service stores it, and
- * not the executor, which could otherwise have the password sent to any address. docs/host-states.md has the format. */
+ * not the executor, which could otherwise have the password sent to any address. docs/internals/host-states.md has the format. */
 
 #include "agents/power-conf.h"
 #include "basic/ip-address.h"

@@ -87,8 +87,8 @@ quick_start_nodes_up() {
         line=$(grep '^pcs stonith create' "$top/README.md")
         check "add prints: $line" grep -xF "  $line" "$scratch/printed"
         check "node1# $line" host node1 sh -c "$line"
-        check "add prints the property" grep -xF "  $(typed_command two-hosts.md '^pcs property')" "$scratch/printed"
-        follow two-hosts.md 'Quick start: two hosts' 2
+        check "add prints the property" grep -xF "  $(typed_command several-hosts.md '^pcs property')" "$scratch/printed"
+        follow several-hosts.md 'Quick start: two hosts' 2
         wait_until 60 device_is node1 fence-web Started || die "the fence device does not start: $(host node1 crm_mon -1)"
         service_up
 }

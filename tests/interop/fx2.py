@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""An independent implementation of both ends of FX2, written from docs/fx2.md alone with only the standard library.
+"""An independent implementation of both ends of FX2, written from docs/internals/fx2.md alone with only the standard library.
 
 Methods of Guest and Host are small, so that a test can override one of them to create a malicious endpoint.
 """

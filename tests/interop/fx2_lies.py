@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Malicious hosts and guests, built on fx2.py, for each violation of sections 4 to 6 of docs/fx2.md. Each holds the key
+"""Malicious hosts and guests, built on fx2.py, for each violation of sections 4 to 6 of docs/internals/fx2.md. Each holds the key
 and sends exactly one wrong value, so a peer that misses the violation completes the session normally."""
 
 import base64

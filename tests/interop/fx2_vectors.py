@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Checks fx2.py against the vectors in docs/fx2.md and tests/data/vectors/fx2.json, and its rules for files and packets."""
+"""Checks fx2.py against the vectors in docs/internals/fx2.md and tests/data/vectors/fx2.json, and its rules for files and packets."""
 
 import json
 import pathlib
@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 def document():
     """{section: {name: bytes}}, and the text of the key file, of chapter 9 of the document."""
-    text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8').split('\n## 9.')[1].split('\n## 10.')[0]
+    text = (ROOT / 'docs/internals/fx2.md').read_text(encoding='utf-8').split('\n## 9.')[1].split('\n## 10.')[0]
     raw, only = text.split('\n### ')[1:]
     chapters = {'raw': raw, 'only': only.split('\nA list')[0], 'list': only.split('\nA list')[1]}
     value = re.compile(r'^(\w+)[^=\n]*=\n((?:  [0-9a-f ]+\n)+)', re.M)
@@ -72,7 +72,7 @@ def vectors():
 
 
 def extensions():
-    text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8')
+    text = (ROOT / 'docs/internals/fx2.md').read_text(encoding='utf-8')
     rows = re.findall(r'^\| (\w+) \| (\d) \| `(.*)` \| `(\w+)` \| `(\w+)` \|$', text, re.M)
     stored = json.loads((ROOT / 'tests/data/vectors/extensions.json').read_text(encoding='utf-8'))
     frames = [(name, (b'abba' + bytes([int(action), 0]) + target.encode().ljust(64, b'\0')).hex() + seqno, reply)

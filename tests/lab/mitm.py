@@ -455,7 +455,7 @@ class Old:
 
 
 def old_pair(b, old, kind):
-    if kind == 'raw':       # docs/fx2.md, section 6: the cost of sharing a key with v1 peers
+    if kind == 'raw':       # docs/internals/fx2.md, section 6: the cost of sharing a key with v1 peers
         attempt = b.attempt('off', b.domain, old.play_host(SUCCESS), then=old.play_host(IS_OFF))
         b.check('an old host with the same key can be used to fool a new guest', attempt.status == 0 and not b.settle(), attempt.complaint)
     if kind != 'fx2':

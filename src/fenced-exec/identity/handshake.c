@@ -38,7 +38,7 @@ bool handshake_open(Handshake *handshake, WireKind kind, const uint8_t packet[st
         return true;
 }
 
-/* The reason to refuse a guest's challenge, or NULL. Implements negotiation rules 1 to 3 and 6 of docs/fx2.md. */
+/* The reason to refuse a guest's challenge, or NULL. Implements negotiation rules 1 to 3 and 6 of docs/internals/fx2.md. */
 static const char *bad_challenge(const Handshake *handshake, const Keyring *keys,
         const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE]) {
         if (keyring_is_host_challenge(keys, guest_challenge))

@@ -5,7 +5,7 @@
  *
  *   CLOSED --open--> OPENED --prove--> PROVED --commit--> COMMITTED --sign_reply--> CLOSED
  *
- * The packet selects the protocol, FX2 (docs/fx2.md) or v1, for the whole handshake.
+ * The packet selects the protocol, FX2 (docs/internals/fx2.md) or v1, for the whole handshake.
  *
  * A step that fails or is called out of order returns false, closes the handshake permanently, and points *ret_reason
  * at a static string for the audit record. A zeroed Handshake authenticates nothing. This module rejects reflected

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Saves and loads the inventory. docs/host-states.md has the format. */
+/* Saves and loads the inventory. docs/internals/host-states.md has the format. */
 
 #include "request/inventory.h"
 #include "state/directories.h"

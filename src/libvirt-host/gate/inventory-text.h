@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads the file of the executor's inventory; see "Files" in docs/host-states.md. */
+/* Reads the file of the executor's inventory; see "Files" in docs/internals/host-states.md. */
 
 #include "basic/base.h"
 

@@ -18,5 +18,5 @@ typedef struct VerdictQuery {
 
 typedef struct HostVerdict {
         char text[VERDICT_TEXT_MAX +
-                  1]; /* JSON, see docs/peer-protocol.md; "" if the host could not be examined */
+                  1]; /* JSON, see docs/internals/peer-protocol.md; "" if the host could not be examined */
 } HostVerdict;

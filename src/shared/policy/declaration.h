@@ -2,7 +2,7 @@
 #pragma once
 
 /* What a host promises about its start gate: the domains that it holds, and the hosts whose acknowledgement opens it. Its hook
- * enforces the declaration, and its peers rely on their copy while it is down. No I/O; docs/host-states.md has the rules and the
+ * enforces the declaration, and its peers rely on their copy while it is down. No I/O; docs/internals/host-states.md has the rules and the
  * format. */
 
 #include "conf/corosync-conf.h"

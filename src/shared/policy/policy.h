@@ -190,7 +190,7 @@ const char *policy_name_reading(const Policy *p, const char *group, const char *
 typedef struct GroupSummary {
         const char *name; /* borrowed from the policy */
         /* Of the members, sources and actions; independent of their order and spelling. Peers compare it, see
-         * docs/peer-protocol.md. */
+         * docs/internals/peer-protocol.md. */
         uint64_t digest;
         bool has_network_sources; /* keys and addresses */
         bool has_guest_sources; /* UUIDs and CIDs */

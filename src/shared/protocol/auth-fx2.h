@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* FX2: mutual authentication and an authenticated reply (docs/fx2.md). No I/O. Each proof is an HMAC-SHA-512 over the
+/* FX2: mutual authentication and an authenticated reply (docs/internals/fx2.md). No I/O. Each proof is an HMAC-SHA-512 over the
  * transcript, with its own derived key. If OpenSSL fails, these functions abort or verification fails. */
 
 #include "protocol/auth.h"

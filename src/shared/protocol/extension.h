@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The extensions of the guest protocol: docs/fx2.md, section 10. No I/O.
+/* The extensions of the guest protocol: docs/internals/fx2.md, section 10. No I/O.
  *
  * Each is a text in the target field, so that an old host still decodes the request, and replies with a failure. Only the wish for an
  * early reply is a flag, which an old host ignores. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What an agent tells the host about its cluster before a monitor: docs/fx2.md, section 10. No I/O. */
+/* What an agent tells the host about its cluster before a monitor: docs/internals/fx2.md, section 10. No I/O. */
 
 #include "protocol/extension.h"
 

@@ -43,7 +43,7 @@ typedef enum HashType {
         HASH_SHA256 = 2,
         HASH_SHA512 = 3,
         _HASH_MAX, /* the types above have names, and users can choose them */
-        HASH_FX2 = 0x10, /* the MAC of a key that is for FX2 only (docs/fx2.md) */
+        HASH_FX2 = 0x10, /* the MAC of a key that is for FX2 only (docs/internals/fx2.md) */
 } HashType;
 
 typedef enum WireKind {

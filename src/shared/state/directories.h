@@ -51,7 +51,7 @@ typedef enum StateDir {
         DIR_KEYS, /* fence-virt-keys(5) */
         DIR_SOCKETS, /* also the request for fence-virt-arm.service, and the markers of ctl/setup/channel-device.c */
 
-        DIR_EXEC_STATE, /* "Files" in docs/host-states.md, the replay cache, and LAST_GOOD_CONF_DIR */
+        DIR_EXEC_STATE, /* "Files" in docs/internals/host-states.md, the replay cache, and LAST_GOOD_CONF_DIR */
         DIR_KILLED, /* qemu/migration-state.h */
         DIR_STALE_MARKERS, /* likewise */
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Rules 4 to 6 of docs/fx2.md, section 6, and the test vectors. */
+/* Rules 4 to 6 of docs/internals/fx2.md, section 6, and the test vectors. */
 
 #include <criterion/criterion.h>
 #include <string.h>

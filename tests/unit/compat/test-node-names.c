@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The node names and pending replies of the guest protocol: docs/fx2.md, section 10. */
+/* The node names and pending replies of the guest protocol: docs/internals/fx2.md, section 10. */
 
 #include "golden-tree.h"
 

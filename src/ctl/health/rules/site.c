@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* One verdict for the site. Each host examines itself, and every host combines the same results by the same rules, so that all print the
- * same first line. docs/peer-protocol.md has the format. */
+ * same first line. docs/internals/peer-protocol.md has the format. */
 
 #include "health/rules/site.h"
 #include "health/rules/members.h"

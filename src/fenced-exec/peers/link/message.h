@@ -2,7 +2,7 @@
 #pragma once
 
 /* Encodes and authenticates the messages between executors: a header, structs, and a MAC over both.
- * Specified in docs/peer-protocol.md. No I/O. */
+ * Specified in docs/internals/peer-protocol.md. No I/O. */
 
 #include "audit/fence-request.h"
 #include "ipc/link-protocol.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 /* When a power device's "off" is evidence, and when this host may power a peer off. No I/O, here and in the four headers below: the
- * simulator runs this code, and tests/model/power.pml models it. docs/host-states.md has the rules. Times are CLOCK_BOOTTIME.
+ * simulator runs this code, and tests/model/power.pml models it. docs/internals/host-states.md has the rules. Times are CLOCK_BOOTTIME.
  *
  *   up:    read --> PING, PONG --> power_verify()
  *   lost:  read --> power_record() --> "off" --> witnesses --> evidence

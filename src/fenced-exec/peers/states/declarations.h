@@ -2,7 +2,7 @@
 #pragma once
 
 /* When this host's declaration may grow and shrink, and when a peer's counts. No I/O: the simulator runs this code, and
- * tests/model/hosts.pml models it. docs/host-states.md has the rules.
+ * tests/model/hosts.pml models it. docs/internals/host-states.md has the rules.
  *
  *   wanted --> held (in memory) --> held (on disk) --> declared --> acknowledged by all --> held shrinks to it */
 

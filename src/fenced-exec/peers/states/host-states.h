@@ -2,7 +2,7 @@
 #pragma once
 
 /* The set of hosts, which of them are down, and whether this host's start gate may open. No I/O: the simulator runs this code, and
- * tests/model/hosts.pml models it. docs/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
+ * tests/model/hosts.pml models it. docs/internals/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
 
 #include "conf/corosync-conf.h"
 #include "peers/states/power-state.h"
@@ -185,7 +185,7 @@ typedef enum Admission {
 
 Admission host_states_admission(const HostStates *s, uint64_t now_usec);
 
-/* host-states-file.c: the states as text. docs/host-states.md has the format. */
+/* host-states-file.c: the states as text. docs/internals/host-states.md has the format. */
 
 /* The caller frees *ret. */
 int host_states_format(const HostStates *s, char **ret);

@@ -340,7 +340,7 @@ Test(assessment, peers_report_which_keys_they_would_refuse) {
         fixture_stop(&t);
 }
 
-/* The numbers were computed from docs/peer-protocol.md with Python's hmac. */
+/* The numbers were computed from docs/internals/peer-protocol.md with Python's hmac. */
 Test(assessment, a_key_keeps_its_fingerprint) {
         ClusterFixture t;
 

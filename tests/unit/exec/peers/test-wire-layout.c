@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Bodies of peer messages, written out from docs/peer-protocol.md. tests/unit/compat has the header, the MAC and the
+/* Bodies of peer messages, written out from docs/internals/peer-protocol.md. tests/unit/compat has the header, the MAC and the
  * other bodies. */
 
 #include <criterion/criterion.h>
