@@ -32,7 +32,8 @@ records it in a _migration marker_. For example, after web2 has migrated from kv
 also across reboots, until web2 is started on kvm1 again.
 
 A domain also gets a marker if its incoming migration fails, or if it is destroyed, crashes or is saved after an outgoing migration has
-begun. If the hook did not see a domain stop, fence-virt looks for such events in the domain's log instead.
+begun. If the hook did not see a domain stop, fence-virt looks for such events in the domain's log instead. What the log shows counts until the domain
+next starts on this host.
 
 If *virsh list* on every host shows that web2 runs nowhere, start web2 on kvm1, or remove its marker there:
 

@@ -25,7 +25,7 @@ It runs as root, and works with the libvirt hook, *fence-virt-hook*(8), which re
 |  fence-virt-leave.service
 :  enters maintenance when corosync or the host stops
 |  fence-virt-seen.service
-:  stands for the start gate; see OVERRIDE
+:  opens the start gate if you stop this unit; see OVERRIDE
 
 *fence-virtctl gate* shows whether the gate is open, and what each start waits for.
 
@@ -98,7 +98,7 @@ may have fenced the guest. Restore the image on the host that has saved it, or t
 
 # STARTS
 
-_fence-virt-start.service_ makes the restart of a _reboot_, and the start of an _on_.
+_fence-virt-start.service_ makes the restart of a _reboot_, and the start of an _on_, for the domains of the local QEMU driver.
 
 On a host with a gate, the service also starts the fenceable domains that have autostart or autostart-once, or that libvirt-guests resumes. The hook refuses libvirt's own
 attempt even if the gate is open, and the service makes the start instead. These starts keep the distance that _auto\_start\_delay_ in _qemu.conf_ sets.
@@ -190,7 +190,8 @@ The service then only logs the cause. It also warns if no majority of three or m
 # OVERRIDE
 
 *fence-virtctl gate open --force* opens the gate without the other hosts. Follow "Overriding the gate" in _runbook.md_, because
-they must first stop treating this host as down. The override releases the held autostarts. Held restarts and images in doubt still wait.
+they must first stop treating this host as down. Held autostart domains then start, unless they were last seen running on another host.
+Held restarts and images in doubt still wait.
 
 There are three other ways to open the gate:
 
