@@ -20,6 +20,7 @@ they also power the host off if it hangs or is cut off. They never power off a s
 *A pulled power cord also silences the BMC, and a silent BMC proves nothing.* A PDU with *--may-power-off* resolves that loss as a
 second device. Its outlet counts as evidence only once it is switched off.
 
+The executor decides, and _fence-virt-power@.service_ talks to the devices. The executor cannot read their passwords.
 For choosing, adding and testing devices, see _planning.md_ and _several-hosts.md_ in _/usr/share/doc/fence-virt-host/docs_.
 
 # DEVICES
@@ -34,6 +35,8 @@ You can paste the part of a *pcs stonith create* command that begins with the ag
 probe is a TCP connection to port 22 of the host's cluster addresses. An accepted and a refused connection both show that the kernel
 is alive, so no firewall may drop or reject it.
 
+## Identifying the host
+
 A BMC belongs to a host if it reports the host's SMBIOS UUID, which is checked before each use. If the firmware has no usable
 UUID, or the BMC reports one of its own, write the BMC's UUID to _/etc/fence-virt/system-uuid_ on that host, and reload
 _fence-virt-exec.service_ there.
@@ -41,85 +44,72 @@ _fence-virt-exec.service_ there.
 *With the UUID of another machine in that file, the other hosts power that machine off, and count this host's guests as fenced
 while they run.* Only the real test, *--test-by-power-off*, shows that the UUID is right.
 
-If a Redfish service lists several systems, the one with the host's UUID is used. Without a match, set _systems_uri=_ to the path
-of the host's system, such as _/redfish/v1/Systems/7_; its UUID is still checked. A system without a UUID needs that option unless the list is
-complete, and no other system has a reset action. It also needs it if its path changes. After you set the option, repeat the real test of such
-a system.
+A backup or a disk can carry that file to another machine. So a host ignores the file once its firmware shows other hardware, and the journal says how to
+accept the file again. The other hosts stop using the host's devices if the same UUID comes with another machine ID. On other hardware, write the new
+BMC's UUID to the file, and set the devices up again. After a new installation on the same hardware, remove the devices first.
 
-OpenBMC can report a running system as "Off" after the BMC itself has rebooted. So if a Redfish system is "Off" with the state "Disabled", its chassis is read
-too. If that has power and contains no other system, the host counts as on.
+One Redfish service can list several systems, as in a blade enclosure. fence-virt uses the system that has the host's UUID. If the host is not found, the error
+asks you to set _systems_uri=_ to the path of the host's system, such as _/redfish/v1/Systems/7_. The UUID of that system is still checked.
 
-The file _system-uuid_ counts only on the machine that it was written for, since a backup or a disk can carry it to another:
+If the host's system reports no UUID, fence-virt must not pick a machine at random. It then finds the system only if it can read all systems of the service,
+and only one of them can be switched. Otherwise set _systems_uri=_. Also set the option if the path of such a system has changed, and then repeat the real test.
 
-- A host ignores it once its hardware has changed, as far as the firmware shows a UUID or a serial number. The journal says how to
-  accept it again.
-- The other hosts stop using the host's devices if it declares that UUID with another machine ID. On other hardware, write the new
-  BMC's UUID to the file, and set the devices up again. After a new installation on the same hardware, remove them first.
+## Checks
 
-A host checks a device when the device's host connects, after a reload, and hourly. Each check stores the addresses of all names, so
-that no name server is needed when the host is lost. A check can take a device out of use:
+A host checks a device when the device's host connects, after a reload, and hourly. The status reports a check that fails, and an outlet in _plug=_ that is off.
+A check can take a device out of use:
 
 - If the device reports "off" for a connected host, it is disabled until you set it up again or change its options. A device
   without a UUID stays disabled until it passes the real test.
 - If the host does not answer the probe in three checks in a row, the device is not used until it passes a check.
-
-A check also reports an outlet in _plug=_ that is off. Unless the login may have been refused, a failed check is repeated within a
-minute, and at first after ten seconds if the host has answered the probe.
 
 While a host is lost, change nothing but the passwords of its devices. If you change another option or the probe, the device is not
 used until you undo that. If you remove the device, it is not used again until the host has returned.
 
 Many BMCs lock an account after a few failed logins. So if a device refuses the login, this host does not ask that device again for ten minutes
 times the number of other hosts: with three hosts, for twenty minutes. After you have corrected the password, a reload or *fence-virtctl host* _NAME_ *power* ends
-that wait. A BMC that is only busy or silent is asked again without such a wait.
-
-Two kinds of device do not say clearly that they have refused the login:
-
-- An IPMI device without _lanplus=1_ ignores a wrong password. If such a BMC ignores the login twice, but answers otherwise, that counts as a refusal.
-- Most other fence agents report a refused login like a silent device. After such a failure, this host asks the device once a minute while the device's host
-  is lost, and every ten minutes otherwise.
+that wait.
 
 # THE REAL TEST
 
 *--test-by-power-off* powers a host off and on, which shows that the account may switch the power, and how fast. Until a BMC has
 passed that test, it is used, but the status calls it _untested_. The status does so again after the device has refused a power-off.
 
-The host must be up or in maintenance. The test ends when the host has booted and rejoined, so it also ends a maintenance.
-A host in maintenance can run guests that are in no group, and does not report them, so its test needs *--force*.
-
 A device without a UUID, such as a PDU, is not used at all before the test. It needs a new test after any change but that of its
 password. Name the outlets of all power supplies of the host, as in _plug=3,4_.
 
-If the power goes more than two fifths of a turn after the command, the device is only read from then on. The test then names the
-_TurnSec=_ that the device needs.
+If the device is too slow for _TurnSec=_, it is only read from then on, and the test names the _TurnSec=_ that the device needs; see RISKS.
 
-If the test fails or is interrupted, the host's device with that agent is disabled until it passes the test. Changing its options,
-or removing and adding it, does not enable it. The device stays enabled if the command was refused or never sent.
+If the test fails or is interrupted after the device has taken the command, the device is disabled until it passes the test. Changing its options,
+or removing and adding it, does not enable the device.
 
-If the host also has a BMC, the "off" of an outlet counts only once that BMC is silent or agrees. If the BMC says "on", the
-host has another supply, and the PDU is disabled.
+A PDU is also disabled if the host's BMC says "on" while the outlets are off, because the host then has another supply.
 
 # POWER-OFF
 
 *A power-off stops all guests of that host.* Without an operator, this host powers another off only if all of these hold:
 
-- An authorized _off_ or _reboot_ waits for that host: the domain last ran there, or that host is the only one whose answer is
-  missing. The domain must be one that the host's start gate would keep off after a boot. If every possible requester runs on that host, no request arrives,
+- An authorized _off_ or _reboot_ waits for that host. If every possible requester runs on the lost host, no request arrives,
   and the host is not powered off.
-- That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
-  third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
-- The power-off is not paused on this host.
-- This host's gate is open, and it is connected to corosync or the broker. Among three or more hosts, it is connected to a majority.
-- Pacemaker on the hosts would not fence that host. That is so if Pacemaker is stopped there or on all other hosts, manages no resource, has
-  fencing disabled, or has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. This host checks Pacemaker
-  once a minute, and leaves the fence to Pacemaker if Pacemaker could fence that host at the last check before the loss. This
-  host can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
-- Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off. If this host
-  boots within those minutes, they begin again, because its clock does not show how long it was off.
+- That host shows no sign of life. It is not connected, is no member of corosync, answers neither the probe nor ARP, and is heard by no
+  third host.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
+- The power-off is not paused on this host.
+- This host's start gate is open, and this host is connected to corosync or the broker. Among three or more hosts, it is connected to a majority.
+- Pacemaker on the hosts would not fence that host. An enabled fence device of Pacemaker takes precedence even if it fails.
+- Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - This host has no reason to think that the fault is its own, or has waited as described below.
 - It is this host's turn. When two hosts lose contact, they take turns of _TurnSec=_ at being allowed to power each other off, so
   that only one acts in a split. By default, the power goes 13 to 43 seconds after a hang.
+
+Hosts that are connected over AMQP cannot see Pacemaker. There, do not give *--may-power-off* to a host that Pacemaker fences.
+
+This host repeats the command until the device reports "off", and stops at any sign of life. It then switches the other host on again. A host that
+was found off without a command stays off. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
+history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
+host is off.
+
+## After a network failure
 
 A host that has lost its own network may itself be the faulty one, so it waits longer before it powers another host off. The host with the better
 connection therefore acts first. For example, if the cable of kvm2 is pulled, kvm1 powers kvm2 off while kvm2 is still waiting. And if the switch
@@ -141,36 +131,20 @@ between both hosts reboots, both wait, and neither loses its power if the switch
 :  _IsolationDelaySec=_ plus eight times _TurnSec=_
 :  seven minutes
 
-A host looks at the carrier of the physical ports below a bridge, bond or VLAN. Any change of the carrier since the last check of
-the device counts, however long ago it was, and the minute begins when this host notices the change.
-
 Two hosts on a direct cable lose their carrier together. If that cable fails, or the lost host's port goes down, fencing waits
 for _IsolationDelaySec=_. Two hosts without _two_node_ or a quorum device always lack quorum when one is lost.
 
-This host repeats the command in each of its turns until the device reports "off", even after the request has timed out. It stops
-at any sign of life.
-
-It then switches the other host on again, unless it has found it off without a command. It repeats that command until the device
-reports "on", even across its own restart or reboot. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
-history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
-host is off.
-
 ## By an operator
 
-*fence-virtctl host* _NAME_ *power-off* cuts the power of a host that is not in service: one that hangs, is stalled or cut off, or is in maintenance. It
-needs neither a request nor _MayPowerOff=yes_, and ignores a pause, the delays above and any sign of life. A host whose fence-virt is merely stopped
-needs *--force*; see *fence-virtctl*(8). The command uses only a device that has been verified
-and is not disabled. If the first device fails, it tries the second.
+*fence-virtctl host* _NAME_ *power-off* cuts the power of a host that is not in service: one that hangs, is stalled or cut off, or is in maintenance. The command
+needs neither a request nor _MayPowerOff=yes_, and ignores a pause, the delays above and any sign of life. It uses only a device that has been verified
+and is not disabled. The command waits for this host's turn, which takes up to half a minute, so that a split does not power both hosts off.
 
-The command waits for this host's turn, which takes up to half a minute, so that a split does not power both hosts off. It does not wait if the host is in
-maintenance, or if the hosts no longer know each other's turns. A device that is too slow for a turn gets its command nevertheless.
+The host's guests count as off once the device says "off", as after any other loss. That evidence does not count if this host lacks a majority, or cannot
+rely on the other host's start gate. The command then fails after the power-off, and names *confirm-off*.
 
-The command confirms nothing. This host reads the device, and its "off" is the same evidence as after any other loss. If this host lacks a majority or cannot
-rely on the other's start gate, that evidence does not count; the command then fails after the power-off, and names *confirm-off*. If the host still answers the
-probe after the power-off, the device is switched on again, and is disabled until it passes the real test.
-
-The host stays off until *fence-virtctl host* _NAME_ *power-on*, even if this host was already powering it off for a request. Only a third host that has
-powered it off for a request of its own switches it on again.
+If the host still answers the probe after the power-off, the device is switched on again, and is disabled until it passes the real test.
+Otherwise the host stays off until *fence-virtctl host* _NAME_ *power-on*.
 
 ## Pausing
 
@@ -178,11 +152,10 @@ Work on the network can separate hosts that are healthy. *fence-virtctl pause* k
 example, after _fence-virtctl pause 30min --all-hosts_ the switch between kvm1 and kvm2 is replaced. A fence of web2 on kvm2 then waits, and
 both hosts keep their power.
 
-Each host has its own pause, which survives its boots. The host still reads its devices, so a peer that is off still counts as down. It
-stops repeating a power-off that it has begun, and still switches on a peer that it has powered off. The real test is not paused.
+Each host has its own pause, which survives its boots. The host still reads its devices, so a peer that is off still counts as down.
+The pause ends by itself, and _IsolationDelaySec=_ begins only then.
 
-When the pause ends, the conditions above apply again without a command, and _IsolationDelaySec=_ begins only then. The turns rest on a
-comparison of the hosts' clocks, which lasts for about two hours with the default _TurnSec=_. If the hosts have been apart for longer,
+The turns rest on a comparison of the hosts' clocks, which lasts for about two hours with the default _TurnSec=_. If the hosts have been apart for longer,
 a host may no longer power the other off; then follow "Host loss" in _runbook.md_.
 
 # POWER.CONF
@@ -223,8 +196,7 @@ MayPowerOff=yes
 
 	Redfish also takes _ssl_insecure_, _redfish_uri_, _systems_uri_, and _auth=session_ for a BMC without basic
 	authentication. The certificate must be in the system's trust store, unless _ssl_insecure=1_ is set; fence_redfish
-	also skips the check for _ssl_insecure=0_. No redirect is
-	followed, except one that only adds or removes a final slash.
+	also skips the check for _ssl_insecure=0_. Redirects to another resource are not followed.
 
 *MayPowerOff=*
 	Whether the device may cut the power without an operator. Default: _no_.
@@ -260,12 +232,12 @@ Each device must cut all power, so a host fed by two PDUs cannot use them. Give 
 not fail with that of the hosts. A device must be read and get its command within three fifths of a turn; the status says so
 if it cannot. With the default turn, that allows four seconds for each Redfish request, or 2.8 with _auth=session_.
 
-A host whose address is answered by proxy ARP is never powered off. The ports below an Open vSwitch bridge are not seen, so it
-always has a carrier. An agent that verifies a certificate needs the name server.
+Each check stores the addresses of all names, so no name server is needed when a host is lost. Only a fence agent that verifies a certificate still needs the name server.
 
-A Redfish reply may have 1 MiB. The search for the host covers 1024 systems, on any number of pages of the same server. It
-takes one request for each page and system, beginning with a system that has the UUID in its path, and must end within the 32 seconds of a
-reading. A check stores the result, so later jobs read only that system. If the list is longer or incomplete, or the BMC too slow, set
+A host whose address is answered by proxy ARP is never powered off. The ports below an Open vSwitch bridge are not seen, so such a bridge
+always has a carrier.
+
+The search of a Redfish service covers 1024 systems, and must end within the 32 seconds of a reading. If the list is longer, or the BMC too slow, set
 _systems_uri=_.
 
 The probe takes 16 addresses of a host. With more, the check fails; name one with _Probe=_.
@@ -273,6 +245,12 @@ The probe takes 16 addresses of a host. With more, the check fails; name one wit
 Only simulated IPMI, Redfish and NETIO devices have been tested.
 
 # FILES
+
+_/etc/fence-virt/power.conf_
+	The devices of the other hosts, with their passwords.
+
+_/etc/fence-virt/system-uuid_
+	The UUID that this host's BMC reports, if the firmware does not show it.
 
 _/var/lib/fence-virt-power_
 	What the checks have learned: addresses, the cipher suite and the Redfish system. It is learned again if it is missing.
