@@ -77,16 +77,17 @@ fence_lpar         suspended, migrating, not available
 fence_zvmip        not defined
 ```
 
-Such a machine could resume work that has failed over. *Fencing a machine that they already report as off therefore fails*,
-unless this host has powered it off in the last two minutes, or is still trying to restart it. _status_ fails too, unless this host has
-powered it off at any time. Start the machine, or check its state and run *stonith_admin --confirm* in the guests' cluster, or set
-_TrustOff=yes_.
+Such a machine could resume work that has failed over. *Fencing a machine that one of these agents already reports as off therefore fails.*
+Start the machine, or check its state and run *stonith_admin --confirm* in the guests' cluster, or set _TrustOff=yes_.
+
+The host does trust its own power-off. A fence succeeds for two minutes after this host has powered the machine off, and while the host is still trying to restart the machine.
+_status_ likewise fails for a machine that is off, unless this host has powered it off at some time.
 
 _fence_virsh_ also reports success when libvirt fails to kill QEMU, which it gives up after 40 seconds. A power-off that
 takes that long therefore fails, unless _TrustOff=yes_ accepts this risk too.
 
-With unknown agents and the following ones, _off_ and _reboot_ always fail without _TrustOff=yes_, and _status_ does unless the
-machine is on:
+Unknown agents and the following ones need _TrustOff=yes_. Without it, _off_ and _reboot_ always fail, and _status_ succeeds only for a
+machine that is on:
 
 ```
 fence_apc_snmp fence_cisco_ucs fence_emerson
@@ -107,16 +108,11 @@ an agent that needs _/tmp_, set _PrivateTmp=yes_ in a drop-in of _fence-virt-del
 
 # CONFIRMING POWER-OFF
 
-The agent must have read the state "off" from the platform after its action. The agents that need no _TrustOff=yes_ to fence a running
-machine do that before they print "Success: Powered OFF". In any other case, a further _status_ must say "off". If the machine was already off, the
-agent must also fail for a nonexistent machine, since some report whatever they cannot find as off. _list_ shows the
+A fence succeeds only if the agent has read the state "off" from the platform after its action. _list_ shows the
 agent's _list-status_, which is no proof. _monitor_ fails if the status of no machine is known.
 
 If the platform reports a machine as off merely because its host is unreachable, fence-virt cannot detect this. Check with
 the vendor before relying on it.
-
-An agent of the first table may fail, or be killed with fenced-delegate, before it has confirmed the power-off. If the machine is off
-then, the request fails. For a _reboot_, the machine is started again, so that the next attempt can fence it.
 
 Agents do not report start times, so a machine that was started after the request may be fenced, unless fence-virt itself
 rebooted it.
@@ -132,9 +128,7 @@ pcmk_on_timeout=180 pcmk_monitor_timeout=180
 ```
 
 As under Pacemaker, agents ignore their own _login\_timeout_, _shell\_timeout_ and _power\_timeout_, unless you set
-_Option=disable\_timeout=0_. A _status_ gets half of the request's time. An _off_ gets the rest, but at least a minute, and an _on_ gets
-as long as the whole request. Both run on if the requester leaves; one that has failed is repeated only while the requester waits. An agent that times out is killed with
-its child processes.
+_Option=disable\_timeout=0_. An agent that runs out of time is killed with its child processes.
 
 # RESTARTS
 
@@ -144,11 +138,10 @@ succeeds meanwhile. An _off_ or _on_ through this host ends the repetition as so
 
 If the agent's _on_ times out or is killed, the platform may still start the machine. For five minutes, an _off_ therefore waits until the machine
 runs and then stops it, or fails at its timeout. This also follows a start that Proxmox VE has refused, because _fence\_pve_ waits for that in the same way.
-Repeat the _off_ within two minutes, as Pacemaker does; see above for a machine that has been off for longer.
+Repeat the _off_ within two minutes, as Pacemaker does; for a machine that has been off for longer, see AGENTS.
 
-If the requester has given up before the machine was off, the start waits up to a minute for its next attempt, which then succeeds
-without another stop. If the platform is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is off.
-It also does so if you have stopped the machine by hand meanwhile, unless you send an _off_ through this host.
+If the platform is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is off.
+The host also does so if you have stopped the machine by hand meanwhile, unless you send an _off_ through this host.
 
 # SEE ALSO
 

@@ -17,25 +17,17 @@ authorizes them, executes one operation per domain at a time, writes the audit r
 fence-virt, without capabilities or network.
 
 *fenced-worker* makes the libvirt calls, which can block. The executor spawns workers on demand, and replaces one that misses
-its deadline. A worker runs one job at a time, and exits after an idle minute. One worker for _qemu:///system_ stays, so that a
-fence need not wait for its start.
+its deadline. A worker exits after an idle minute. One worker for _qemu:///system_ stays, so that a fence need not wait for its start.
 
-# CONFIRMING TERMINATION
+# OPERATIONS
 
-libvirt 9.0 can report success while QEMU is still running. For local QEMU domains, the worker therefore waits until the
-kernel reports the exit of the process in libvirt's PID file, and of every other process of that instance with the domain's
-_-uuid_ argument. For other drivers, the proof is the domain state, queried again.
-
-If libvirt reports a domain as off while such a process exists, the status is "on", _on_ does not start a second instance,
-and _off_ waits for the process to exit.
+For a local QEMU domain, _off_ succeeds only when the kernel reports the exit of the domain's processes, whatever libvirt says. For other drivers,
+the proof is the domain state, queried again. See WHAT FENCED MEANS in *fence-virt*(7).
 
 _reboot_ is a confirmed _off_ followed by a start; a domain that was off stays off. Since the node is fenced, the request
-succeeds even if the start fails or takes more than five seconds. Pacemaker's device with _node\_names=1_ gets its reply as
-soon as the restart is recorded; see *fence_virt*(8). During a slow start, _status_ is "on", another _reboot_
-succeeds at once, and _off_ destroys the new QEMU as soon as there is one. A restart that fails is held and repeated. On a single
-host, the reboot of a guest with shared disks waits for its start instead; see STARTS in *fenced-gate*(8).
+succeeds even if the start fails or is slow. For what becomes of that start, see STARTS in *fenced-gate*(8).
 
-_on_ resumes a saved domain unless it was fenced since, in which case it boots. It fails while the image is in doubt.
+_on_ resumes a saved domain. If the domain was fenced after it was saved, _on_ boots it instead. The request fails while the image is in doubt.
 
 # CONCURRENT REQUESTS
 
@@ -43,36 +35,29 @@ A request applies to the instance of the domain that was running when it was mad
 reboot requests thus cause one reboot. An _off_ also ends every start that fence-virt had accepted before it, so if _reboot_
 and _off_ coincide, the domain stays off.
 
-A repeated request joins the original. Once that has fenced, repetitions succeed for two minutes without fencing again, also
+If an agent repeats a request, the repetition joins the original. Once the original has fenced, repetitions succeed for two minutes without fencing again, also
 after a restart of the executor.
-
-A domain's own requests are held while it is being destroyed, and dropped afterwards, so that one of two guests that fence
-each other survives.
 
 # RESTARTS
 
-A worker completes and records a started operation even if the executor is stopped or killed; systemd logs it as a "left-over
-process". If the worker dies too, its successor continues from the intent log in _/run/fence-virt-exec/orders_. The guest
-loses its connection, and the agent repeats the request.
+You can restart the executor during a fence. A worker completes and records an operation that has started, and systemd logs that worker as a "left-over
+process". The guest loses its connection, and the agent repeats the request.
 
 # UPGRADES
 
-The programs of one host work only with those of the same release. So before it replaces them, the package stops the services, and
-the transient unit _upgrade-fence-virt.service_ keeps them from starting. Their sockets stay open, so requests wait. The services
-start again as soon as the files are in place, even if the package is configured much later, or else after two minutes. A request in
-progress gets 30 seconds to end; otherwise the new executor resumes its operation. _policy-rc.d_ does not prevent this restart.
-Requests that wait on a channel are discarded every 25 seconds, since their agents may have given up.
+The programs of one host work only with those of the same release. The package therefore stops the services while it replaces their files, even if
+_policy-rc.d_ forbids that. The sockets stay open, so requests wait. The transient unit _upgrade-fence-virt.service_ keeps the services stopped until the files are in
+place, for at most two minutes.
 
-_/usr/lib/fence-virt/restart-units_ completes an upgrade. It reloads systemd, the system bus and libvirt, and restarts the services that
-still run the old programs, and those sockets whose [Socket] section has changed, not counting drop-ins.
+To upgrade from source, run _units/hold-units_ of the source tree just before *meson install*, and
+_/usr/lib/fence-virt/restart-units_ after it, both as root. _restart-units_ reloads systemd, the system bus and libvirt, and restarts the services that
+still run the old programs. It also restarts a socket whose [Socket] section has changed, not counting drop-ins.
 
-The package does all that. To upgrade from source, run _units/hold-units_ of the source tree just before *meson install*, and
-_restart-units_ after it, both as root.
-
-A log message about a _local protocol version_ means that programs from two releases are running on this host: run
+A log message about a _local protocol version_ means that programs from two releases are running on this host. Run
 _restart-units_, or repeat an installation that was interrupted.
-One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
-and the status names that host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
+
+A message about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
+and the status names the other host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
 with its services stopped; see "Upgrading" in _maintenance.md_. Otherwise upgrade this host.
 
 # REPLAY PROTECTION
@@ -97,9 +82,8 @@ the executor checks libvirt again, at intervals that grow to 16 seconds. An erro
 the next request, because repeated logins can lock an account.
 
 A reload also validates _channels.conf_ and the files with passwords (_manager.conf_, _delegate.conf_, _power.conf_,
-_amqp.conf_), including access to _CaFile=_ and each _Agent=_. An error there fails the reload, but does not prevent a
-start. The executor cannot read the passwords, so systemd first runs *fenced-exec --prepare* as root; SIGHUP skips this. It
-copies the valid files to _/var/lib/fence-virt-accepted_, and a program whose file is invalid uses the copy.
+_amqp.conf_), including access to _CaFile=_ and each _Agent=_. SIGHUP skips that step, which needs root. An error in those files fails the reload, but does not prevent a
+start: a program whose file is invalid uses the last valid copy, in _/var/lib/fence-virt-accepted_.
 
 # OPTIONS
 

@@ -12,7 +12,8 @@ _/usr/lib/fence-virt/fenced-listen_ --transport=_TRANSPORT_ [OPTIONS...]
 # DESCRIPTION
 
 A listener receives requests from guests and passes them to the executor, *fenced-exec*(8). Since it parses untrusted input,
-it has no keys, network or access to libvirt, and each transport has its own user; see *fence-virt-security*(7).
+it has no keys, network or access to libvirt, and each transport has its own user. A seccomp filter restricts *connect*(2); for the
+processors on which that filter is weaker, see *fence-virt-security*(7).
 
 Enable the socket unit of each transport that guests use. Addresses are set there, for example:
 
@@ -73,16 +74,11 @@ ExecStart=/usr/lib/fence-virt/fenced-listen --transport=multicast --interface=vi
 
 # CHANNELS
 
-A channel is an unframed byte stream whose replies do not identify their request. These rules therefore apply:
+A channel is a byte stream whose replies do not identify their request, so it carries one request at a time. A newer request supersedes the
+previous one, which gets no reply, and is cancelled unless its operation has started. fence-virt's own agent polls for a slow result, which leaves the channel
+free for others; see *fence_virt*(8).
 
-- A request is recognized by its first four bytes, regardless of preceding data, and must be complete within 1 second.
-- A retransmission is ignored while the original is being served, and until 1 second after its reply was read.
-- Any other request supersedes the previous one, which gets no reply, and is cancelled unless its operation has started. An
-  agent that gives up sends a _null_ request for this purpose.
-- If the agent has announced that it polls, the executor answers a request with "pending" after 0.3 seconds, and keeps it.
-  The channel is then free for others; see *fence_virt*(8).
-- A refused request gets no reply. After an unanswered request, the next is served no sooner than 0.1 seconds later.
-- No input is read while a reply is unread. After 10 seconds, the listener closes the channel, and QEMU reconnects.
+A refused request gets no reply. If the guest leaves a reply unread for 10 seconds, the listener closes the channel, and QEMU reconnects.
 
 # LIMITS
 

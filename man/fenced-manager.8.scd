@@ -70,11 +70,8 @@ If the engine shows no machine, _monitor_ fails. The user then has no role on an
 Fencing succeeds only once the engine reports the machine as _down_. For a suspended machine, the engine also discards the
 saved state.
 
-At the end of a live migration, engines up to 4.5.7 can report a running machine as down for 15 seconds. So if a machine has been
-down for less than 20 seconds by the engine's clock, and this host has not stopped it, a request watches it for the rest of that
-time. _list_ shows such a machine as on. The engine also accepts a stop of that machine without executing it. A request therefore
-believes its own stop at once only if the machine was not migrating, and the engine shows the request's ID in the machine's stop reason.
-Engines of version 3 are sent no reason, so only the first condition applies.
+At the end of a live migration, engines up to 4.5.7 can report a running machine as down for 15 seconds. So the fence of a machine that has
+just gone down, or that was migrating, can take 20 seconds longer. _list_ shows a machine as on for 20 seconds after it has gone down, unless this host has stopped it.
 
 If a machine's host is unresponsive, fencing fails until the engine has fenced the host, or you select "Confirm 'Host has
 been Rebooted'" there. Do so only if the host is powered off or has rebooted.
@@ -97,8 +94,7 @@ A _reboot_ succeeds once the machine is down. If the engine refuses the start, a
 fenced-manager repeats it for a minute, after which the machine stays down. Another _reboot_ succeeds meanwhile. An _off_ or _on_ through
 this host ends the repetition. For other hosts, see "Restart through another host" in *fence-virt*(7).
 
-If the requester has given up before the machine was down, the start waits up to a minute for its next attempt, which then succeeds
-without another stop. If the engine is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is down.
+If the engine is still stopping the machine when the _reboot_ fails, the host watches the machine for ten minutes, and starts it once it is down.
 An _off_ through this host ends that. A machine that was stopped with another reason stays down.
 
 # SEE ALSO

@@ -6,7 +6,8 @@ fenced-outage - report which hosts Pacemaker has powered off
 
 # SYNOPSIS
 
-fence-virt-outage.socket
+fence-virt-outage.socket++
+fence-virt-pacemaker.socket
 
 # DESCRIPTION
 
@@ -55,15 +56,15 @@ external/riloe external/sbd external/vcenter
 ```
 
 Add others with _PowerAgents=_ in *fence-virt.conf*(5). Agents that cut only storage or network access, such as _fence_scsi_,
-never count. These can succeed while the host runs or can resume, so list them only if you accept that:
+never count. The following agents can succeed while the host runs or can resume, so list them only if you accept that:
 
 - Those in the tables of *fenced-delegate*(8).
 - _fence_virt_, _fence_xvm_ and _external/libvirt_, which report a saved or migrated machine as off.
 - _fence_rhevm_, which reports an unknown power state as off.
 - _external/drac5_, _external/ibmrsa_, _external/ipmi_ and _external/rackpdu_, which do not read the power state back.
 
-A level that cuts no power keeps every fence of its node from counting, also one by a later level. In two cases, list its agent in
-_PowerAgents=_ instead of adding a power agent to that level:
+If one level of a node cuts no power, no fence of that node counts, even if a later level has made the fence. Normally, add a power agent to that level.
+In these two cases, list the level's agent in _PowerAgents=_ instead:
 
 - _fence_kdump_ succeeds when the host reports that its kernel has crashed, which has also stopped its guests. That UDP message is not
   authenticated. Whoever can send it from the host's address during a fence makes running guests count as off.
@@ -78,15 +79,15 @@ _fence_ipmilan_ for such a BMC.
 Pacemaker reports a fence by sbd as successful after a timeout, even if sbd does not run on the target. sbd stops with
 corosync, for example on *pcs cluster stop*, while the guests keep running.
 
-A node depends on sbd if one of its devices or levels relies on sbd alone. It also does if _stonith-watchdog-timeout_ is not
-0, unless a _fence_watchdog_ device with the ID _watchdog_ excludes it. A fence of such a node counts only if both hold:
+fenced-outage therefore checks more if sbd may have made the fence. That is so if one of the node's devices or levels relies on sbd alone. It is also so if
+_stonith-watchdog-timeout_ is not 0, unless a _fence_watchdog_ device with the ID _watchdog_ excludes the node. Such a fence counts only if both hold:
 
 - sbd was connected to corosync on that node when it was last a member. This requires _SBD_PACEMAKER=yes_, sbd's default.
 - Pacemaker reported the node as lost without a shutdown, or the fence completed within four seconds of its leaving.
 
 So start-up fencing, and a fence after the cluster was stopped on the node, do not count. Start the cluster there, or check
-that the host is off and run *fence-virtctl host* _NAME_ *confirm-off*. That is also needed if no query of Pacemaker, which may take
-five seconds, has succeeded between the loss and the end of the fence.
+that the host is off and run *fence-virtctl host* _NAME_ *confirm-off*. The confirmation is also needed after a very quick fence: fenced-outage must have
+queried Pacemaker between the loss and the end of the fence, and a query may take five seconds.
 
 fenced-outage cannot see what happens on a node that is cut off. Do not stop the cluster there while its fence is pending.
 
