@@ -51,8 +51,8 @@ BMC's UUID to the file, and set the devices up again. After a new installation o
 One Redfish service can list several systems, as in a blade enclosure. fence-virt uses the system that has the host's UUID. If the host is not found, the error
 asks you to set _systems_uri=_ to the path of the host's system, such as _/redfish/v1/Systems/7_. The UUID of that system is still checked.
 
-If the host's system reports no UUID, fence-virt must not pick a machine at random. It then finds the system only if it can read all systems of the service,
-and only one of them can be switched. Otherwise set _systems_uri=_. Also set the option if the path of such a system has changed, and then repeat the real test.
+Some firmware reports no UUID for the host's system, and fence-virt must not pick a machine at random. So it takes a system without a UUID only if there is no choice:
+the service has just that system, or fence-virt can read all the others and none of them can be switched. Otherwise set _systems_uri=_. Also set the option if the path of such a system has changed, and then repeat the real test.
 
 ## Checks
 
@@ -80,7 +80,7 @@ password. Name the outlets of all power supplies of the host, as in _plug=3,4_.
 
 If the device is too slow for _TurnSec=_, it is only read from then on, and the test names the _TurnSec=_ that the device needs; see RISKS.
 
-If the test fails or is interrupted after the device has taken the command, the device is disabled until it passes the test. Changing its options,
+If the test fails or is interrupted, the device is disabled until it passes the test, unless the command was refused or never sent. Changing its options,
 or removing and adding it, does not enable the device.
 
 A PDU is also disabled if the host's BMC says "on" while the outlets are off, because the host then has another supply.
@@ -104,7 +104,7 @@ A PDU is also disabled if the host's BMC says "on" while the outlets are off, be
 
 Hosts that are connected over AMQP cannot see Pacemaker. There, do not give *--may-power-off* to a host that Pacemaker fences.
 
-This host repeats the command until the device reports "off", and stops at any sign of life. It then switches the other host on again. A host that
+This host repeats the command until the device reports "off", and then switches the other host on again. Any sign of life ends the repetition. A host that
 was found off without a command stays off. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
 history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
 host is off.
