@@ -86,117 +86,133 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 # REMAINING RISKS
 
-Normally, a host reports a guest as off only after it has seen the guest's QEMU exit and its writes end, or has evidence that the guest's host has no power.
-This section lists the known exceptions to that rule, the likeliest first. Most of them end in one of two ways. A guest that still runs is reported as off, so its cluster starts the same work
-on another node. Or a guest runs twice. Either can destroy data on shared disks.
+A host reports a guest as off only on evidence, but some actions of an administrator make that evidence wrong. A guest that still runs is
+then reported as off, so its cluster starts the same work on another node. Or a guest runs twice. Either can destroy data on shared disks.
+If a guest runs twice, follow "A guest runs twice" in _runbook.md_.
 
-In the examples, the guest web2 is the cluster node node2, web is the group of that cluster's guests, and kvm1 and kvm2 are hosts.
-The _agent_ is the fence agent in the guest that asks. A _reboot_ request kills the guest and then starts it again; that start is the _restart_. Hosts are _connected_ if fence-virt on each
-talks to the others, as after *fence-virtctl connect*. A guest's disks are _local_ if no other host can reach them, and otherwise _shared_.
-The _hook_ is fence-virt's libvirt hook; *fence-virtctl doctor* says if it is not active. The files ending in _.md_ are guides in
-_/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see
-*fence-virt-security*(7).
+Each heading below says what you must not do. The list is not complete: rare coincidences of several faults can have the same results, and you cannot
+prevent all of them. The known ones are in _docs/internals/risks.md_ of the source tree. For attackers, see *fence-virt-security*(7).
+
+In the examples, the guest web2 is the cluster node node2, web is its group, and kvm1 and kvm2 are hosts. Hosts are _connected_ if fence-virt on each
+talks to the others, as after *fence-virtctl connect*. The _hook_ is fence-virt's libvirt hook; *fence-virtctl doctor* says if it is not active.
+
+## Do not run a guest on a host that the others cannot ask
 
 *Unknown host*
-	A host knows only its own guests and those of the connected hosts. Suppose that web2 is stopped on kvm1, and runs on kvm2, which is
-	not connected. kvm1 normally refuses to report web2 as off, because the guest's disks are shared. But kvm1 does report web2 as off:
+	Suppose that web2 is stopped on kvm1, and runs on kvm2, which is not connected. kvm1 normally refuses to report web2 as off, because the
+	guest's disks are shared. But unless kvm1 has seen web2 run (see "Which domain is the node"), it does report web2 as off:
 
-	- if you have set _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ on kvm1, which tell kvm1 to trust its own view;
+	- if you have set _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_, which tell kvm1 to trust its own view;
 	- if the disks look local to kvm1, although they were copied to kvm2, or are shared in a way that kvm1 does not detect, such as Samba.
 
-	Connected hosts can make the same mistake after web2 has migrated to a host that is not connected. That happens if the host that
-	web2 has left is down and another one answers, or if web2 has migrated twice within seconds.
+	Connected hosts can make the same mistake after web2 has migrated to a host that is not connected.
 
 	Connect all hosts that can run a guest, instead of using those settings. If you have copied a guest's disks to another host, undefine the old copy.
 
-	All of this needs a guest that is not seen to run; see "Which domain is the node".
+*Unreachable host*
+	While kvm1 cannot reach kvm2, kvm1 relies on the last list of the domains on kvm2. If you define or start web2 on kvm2 in that time, or give another
+	domain there the name or UUID of web2, kvm1 can report web2 as off, or start a second instance.
+
+	Define, rename or start guests on kvm2 only while *fence-virtctl host* on kvm1 lists kvm2 as _up_. Enable disk locking; see _shared-storage.md_.
+
+## Do not rely on a name or a device that you have not tested
 
 *Wrong guest*
-	If _Nodes=_ or _pcmk\_host\_map_ gives node2 the domain web3, and no witness has seen that this is wrong, a fence of node2 kills web3 and succeeds while node2 runs on.
-	That takes the distribution's agent, a device without a monitor, or nodes that cannot see each other's MAC addresses; see "Which domain is the node".
+	If _Nodes=_ or _pcmk\_host\_map_ gives node2 the domain web3, a fence of node2 kills web3 and succeeds while node2 runs on. The host usually notices
+	a wrong name. It can miss one with the distribution's agent, a device without a monitor, or nodes that cannot see each other's MAC addresses; see "Which domain is the node".
 
-	In such a cluster, run *fence-virtctl test web --real web2* for each guest on its host. It prints a fence command; run that on another cluster node, and
-	watch that this very node reboots. Move the resources off the guests first. Repeat that after each change of a name.
+	Move the resources off the guest, and run *fence-virtctl test web --real web2* on its host. The test prints a fence command; run that on another node, and
+	watch that node2 itself reboots. Do that for each guest, and again after each change of a name.
+
+*Wrong power device*
+	A host counts as off when its BMC or PDU says so. If that answer is about another machine, the wrong machine can lose power, and running guests are reported as off.
+	That happens if the PDU was recabled, if _/etc/fence-virt/system-uuid_ has the UUID of another machine, or if two systems of one Redfish service have the same UUID. A PDU also
+	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers.
+
+	At the set-up and after each such change to kvm2, move its guests away, and run *fence-virtctl host kvm2 power --test-by-power-off* on kvm1. That cuts the
+	power of kvm2. The test also says if the device is so slow that you must raise _TurnSec=_; otherwise both hosts can lose power in a split.
+	See RISKS in *fenced-power*(8).
+
+*Wrong report*
+	If a remote libvirt, an oVirt engine, a fence agent or a power device wrongly says "off", the host reports a running guest as off. The agent in the guest must
+	likewise believe the host, and on a network an attacker can forge a reply in the old protocol of *fence_xvm*.
+
+	Test a fence agent before you add it to _PowerAgents=_ or _TrustOff=_. Against forged replies, use
+	this project's agent in the guests instead of the distribution's, with virtio channels or with a key from *fence-virtctl key new --fx2*.
+
+## Do not let a host run guests while it counts as down
 
 *Early confirmation*
 	*fence-virtctl host kvm2 confirm-off* tells the other hosts that kvm2 has no power, and they believe you. If kvm2 still runs, or wakes
-	from hibernation, its guests have been reported as off wrongly. The same happens if the hosts use sbd, and you stop the hosts' Pacemaker on
-	kvm2 while the fence of kvm2 by sbd is pending, because the watchdog then does not reset kvm2.
+	from hibernation, its guests have been reported as off wrongly. The same happens if you stop Pacemaker on
+	kvm2 while a fence of kvm2 by sbd is pending, because the watchdog then does not reset kvm2.
 
-	Prefer *fence-virtctl host kvm2 power-off*, which has a power device prove it. Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
-
-*Concurrent start*
-	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
-	refuse the second start. They can miss it if libvirt delays the restart after the hook's last check, and the hosts also lose contact.
-	The same goes for a start that libvirt on kvm2 begins only much later, because it hangs.
-
-	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then unsafe in two more cases: while a fence waits
-	for a QEMU that hangs on its storage; and just after an _off_, when an _on_ request can still start web2 on kvm1.
-
-	Before you start a fenced guest on another host, follow "Starting it on another host" in _runbook.md_. As a further protection, follow
-	"Enabling disk locking" in _shared-storage.md_. libvirt then refuses the second start.
-
-*Lost reply*
-	If kvm1 has killed web2, but its reply has not reached the agent, the agent asks again. For 30 seconds, kvm1 answers such a request with "off" on the
-	strength of that kill. If you have started web2 in the meantime on kvm2, which is not connected, that answer is wrong.
-
-	Follow "Starting it on another host" in _runbook.md_, or connect the hosts.
-
-*Held start*
-	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
-	starts_. Normally, the host forgets a held start when somebody else starts the guest. The host can miss that other start if the hook is not active,
-	if it coincides with the host's own attempt, or if it was on another host that has failed since. The host can also miss
-	that you have moved the guest's disks to shared storage. The held start then makes a second instance, or starts a guest that you have stopped.
-
-	_fence-virt-start.service_ makes the held starts. If that service is killed while its call waits in libvirt, libvirt can even start the guest after an _off_ has succeeded.
-
-	Before you start, move or edit a guest whose start is held, run *fence-virtctl gate cancel web2* on the host that holds it. Keep the hook active, and enable disk locking.
+	Prefer *fence-virtctl host kvm2 power-off*, which gets the evidence from a power device. Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
 
 *Returning host*
-	While kvm2 is known to be down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
-	those guests until the other hosts know that kvm2 is back. There is no such protection if you have overridden or disabled the gate, if
-	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed from the connected hosts, or listed in
-	_VotingOnly=_ as running no guests. Such a host can start guests that count as off, or that run elsewhere.
+	While kvm2 is down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
+	those guests until the other hosts know that kvm2 is back. That protection is missing if you have overridden or disabled the gate, if
+	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. It is also missing on a host that you have removed from the connected hosts, or listed in
+	_VotingOnly=_. Such a host can start guests that count as off, or that run elsewhere.
 
-	Override the gate only as "Overriding the gate" in _runbook.md_ says. Connect a reinstalled host to the others before you define
-	or start a guest on it.
+	Override the gate only as "Overriding the gate" in _runbook.md_ says. Connect a reinstalled or removed host to the others before you define
+	or start their guests on it. Run no guests on a host in _VotingOnly=_.
 
-*Unreachable host*
-	While kvm1 cannot reach kvm2, kvm1 relies on the last list of the domains on kvm2. If you define or start web2 on kvm2 in that time,
-	kvm1 does not know of it. kvm1 can then start web2 too, or report web2 as off. The same happens if, in that time, you give a domain on kvm2 the name or UUID
-	of a guest that has local disks on kvm1.
+## Do not start a guest before its fence is over
 
-	Define, rename or start guests on kvm2 only while *fence-virtctl host* on kvm1 lists kvm2 as _up_. Enable disk locking.
+Do not start or restore a guest while it is being fenced, or the fence can succeed although the guest can resume afterwards.
+Before you start a fenced guest on another host, follow "Starting it on another host" in _runbook.md_, which avoids the three risks below.
+As a further protection, follow "Enabling disk locking" in _shared-storage.md_. libvirt then refuses a second start.
+
+*Concurrent start*
+	After a _reboot_ request has killed web2, kvm1 restarts the guest. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts
+	refuse the second start, but can miss it if libvirt delays one of the starts.
+
+	If kvm1 is not connected to kvm2, kvm1 cannot see a start there at all. Starting web2 on kvm2 is then also unsafe while a fence waits
+	for a QEMU that hangs on its storage, and just after an _off_, when an _on_ request can still start web2 on kvm1.
+
+*Lost reply*
+	If kvm1 has killed web2, but its reply has not reached the agent, the agent asks again. For 30 seconds, kvm1 answers "off"
+	because of that kill. If you have started web2 in the meantime on kvm2, which is not connected, that answer is wrong.
+
+*Held start*
+	If a restart or an autostart cannot be made at once, the host makes it later. *fence-virtctl gate* lists these _held
+	starts_. The host forgets a held start when you start the guest yourself. But the host can miss your start, for example if the hook is not active, and it can miss
+	that you have moved the guest's disks to shared storage. The held start then makes a second instance, or starts a guest that you have stopped.
+
+	Before you start, move or edit a guest whose start is held, run *fence-virtctl gate cancel web2* on the host that holds it. Keep the hook active.
+	Do not kill _fence-virt-start.service_ during a start, since libvirt can then start the guest even after an _off_ has succeeded.
+
+## Do not resume memory from before a fence
+
+A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another node.
+
+*A revert to a snapshot without memory is safe*, because the guest boots afterwards. Take such a snapshot while the guest is shut off, and after
+the guest has got its channel, since a revert also brings back the domain's definition. A revert just after a _reboot_ request cancels
+the restart, so start the guest yourself.
+
+*A revert to a snapshot with memory is not safe* if the guest has been fenced since the snapshot was taken, and fence-virt does not refuse it.
 
 *Old memory*
-	A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another
-	node. fence-virt therefore refuses to resume a managed save image from before the fence, and *virsh restore* until the guest has run again.
-	It does not refuse:
+	fence-virt refuses to resume a managed save image from before a fence, and refuses *virsh restore* until the guest has run again.
+	Besides a snapshot, it does not refuse:
 
-	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
+	- an image that you resume on purpose with *fence-virtctl gate resume*;
 	- an image of *virsh save*, if the guest has run since the fence. The restart of a _reboot_ counts;
 	- *virsh restore* on a host that is not connected, or that has lost contact with the host of the fence, as while its fence-virt is stopped;
-	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
-	- the image of a guest that has left the groups of its host, if that host has missed the fence and the host that knew of it was reinstalled;
-- an image that seems newer than the fence, because the time of the file or the clock is wrong;
-	- any image, if the host has crashed before it could store the time of the fence.
+	- a restore that is delayed past the fence by a script that runs after the hook. The status warns of such a script;
+	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
+	- an image on a host that has no record of the fence, as after a crash just then.
 
 	After a fence, never resume the guest from saved memory. Copy images with their times, and keep the clock right.
 
 *Unknown image*
-	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. A connected kvm2 moves the image away, so web2 boots.
+	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. A connected kvm2 sets the image aside, so that web2 boots.
 	If kvm2 is not connected, or has not reported the image yet, web2 can later resume there with memory from before the fence.
 
 	Run *virsh managedsave-remove* on the old host before you boot a saved guest on another. That discards its memory, like a power cut.
 
-*Wrong power device*
-	fence-virt takes a host for off when the host's BMC or PDU says so. The answer is about the wrong machine if the PDU was recabled, if
-	the host's _/etc/fence-virt/system-uuid_, by which its BMC is identified, has the UUID of another machine, or if two systems of one Redfish service have the same UUID. A PDU also
-	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers. The wrong machine can then lose
-	power, and running guests are reported as off.
-
-	At the set-up and after each such change to kvm2, move its guests away, and run *fence-virtctl host kvm2 power --test-by-power-off* on kvm1. That cuts the
-	power of kvm2. See RISKS in *fenced-power*(8).
+## Do not use storage that the domain's definition does not show
 
 *Other disks*
 	For a stopped guest, only its stored definition shows which disks it has. If web2 last ran with a further shared disk, from
@@ -205,94 +221,67 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	Store each change of the disks in the definition. For a hot plug, use *--live --config*.
 
 *Local overlay*
-	A local qcow2 overlay can have a backing file on shared storage, from which another host could run the guest. fence-virt sees that
-	backing file only if the guest's stored definition names it. The definition does not name it for a transient guest, or for an overlay from *qemu-img* or from
+	A local qcow2 overlay can have a backing file on shared storage, from which another host could run the guest. The stored definition does not name that
+	file for a transient guest, or for an overlay from *qemu-img* or from
 	a snapshot of the stopped guest. The stopped guest is then reported as off, although another host may run it.
 
-	Put the overlay on the shared storage too.
-
-*Interrupted migration*
-	The source host of a migration records that the guest has left, and does not report that guest as off. The record can be missing if,
-	near the end of the migration, libvirtd restarts, the source loses power, *virsh migrate* dies, or the destination's reply is lost.
-	The record is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source. The source
-	can then report the guest as off while the destination runs it.
-
-	After a failed migration, look at *virsh list* on both hosts. If both have the guest, even paused, do not resume, save or stop it,
-	but follow "A guest runs twice" in _runbook.md_. If only the destination runs the guest, and the hosts are not connected, undefine the guest on the
-	source. Connected hosts ask each other instead.
-
-*Hidden migration*
-	A host has three records that a guest has migrated away: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,
-	and the hook's files in _/var/lib_. Losing one of them is harmless. If two are lost, the host can report the guest as off while the
-	destination runs it. That takes full file systems, a log that was emptied or rotated twice, or a renamed domain.
-
-	Monitor the free space in _/run_ and _/var_. Run *fence-virtctl doctor* after each change to libvirt's hooks.
+	If another host can run the guest, put the overlay on the shared storage too.
 
 *Other process*
 	A fence ends QEMU, and the helpers that libvirt has started for the guest, such as virtiofsd. A daemon that you have started yourself, such as the
-	server of a vhost-user disk or of an NBD disk on a UNIX socket, can still finish the guest's writes after the fence. If the hook is not active, so can a helper that libvirt has
-	failed to end earlier.
+	server of a vhost-user disk or of an NBD disk on a UNIX socket, can still finish the guest's writes after the fence.
 
-	Let libvirt start such daemons, and keep the hook active.
+	Let libvirt start such daemons. Keep the hook active, so that a fence also finds a helper that libvirt has failed to end.
 
 *Write out of sight*
-	The host sees a write only until it has left the kernel. A storage server or FUSE daemon that has acknowledged a write, and executes
-	it much later, can overwrite the successor's data. The host notices a network disk's server that has stopped only if the disk names its present address,
-	and no failed path or firewall hides it as well. The host also knows only the disks that libvirt knows. It does not wait for a disk in
-	_<qemu:commandline>_, nor for one that is passed as a descriptor under another path. If the hook is not active, it misses a disk that only the
-	live definition of a crashed guest had.
+	A fence waits for the guest's writes, but only on the disks that libvirt knows. It does not wait for a disk in _<qemu:commandline>_, nor for one that is passed
+	as a descriptor under another path. And the host sees a write only until it has left the kernel. A storage server or FUSE daemon that executes
+	the write much later can overwrite what the cluster has written since.
 
-	Define all disks in libvirt, and keep the hook active. On a LUN, add storage fencing such as *fence_scsi*(8) as a second level.
+	Define all disks in libvirt, name a network disk's server by its present address, and keep the hook active. On a LUN, add storage fencing such as *fence_scsi*(8) as a second level.
 
-*Wrong report*
-	If a host passes the fence on to another system, it must believe the answer. If a remote libvirt, an oVirt engine, a fence agent or a power
-	device wrongly says "off", a running guest is reported as off. The agent must likewise believe the host, and on a network an attacker can
-	forge a reply in the old protocol of *fence_xvm*. An engine's wrong "down" at the end of a live migration is detected, except if the whole migration
-	falls between two calls to the engine, and the stop then reaches only the source host or the engine has version 3.
+## Do not lose track of a migration
 
-	_PowerAgents=_ and _TrustOff=_ make a host believe further fence agents; test each of those first. Against forged replies, use
-	this project's agent in the guests instead of the distribution's, with virtio channels to their host or with a key from *fence-virtctl key new --fx2*.
+The source host of a migration records that the guest has left. Without that record, the source can report the guest as off while the destination runs it.
 
-*Lost restart*
-	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
-	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
-	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
+*Interrupted migration*
+	The record can be missing if the migration is interrupted near its end, as by a restart of libvirtd.
+	The record is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source.
 
-	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
-	so that autostart does not make a second instance. Use libvirt 11.3 or later.
+	After a failed migration, look at *virsh list* on both hosts. If both have the guest, even paused, follow "A guest runs twice" in _runbook.md_.
+	If only the destination runs the guest, and the hosts are not connected, undefine the guest on the source.
 
-	If an engine or another platform refuses the start for a minute, the guest stays off too. The reboot then has the result _off-start-failed_ in
-	*fence-virtctl history*. Remove the cause, and start the guest on the platform. The same is needed if the platform stops the guest more than
-	ten minutes after the reboot has failed, or although it has reported an error.
+*Hidden migration*
+	The record is kept in _/run_, in the guest's log in _/var/log/libvirt/qemu_, and in the hook's files in _/var/lib_. Losing one of the three is harmless. Two can be lost
+	through full file systems, a log that was emptied or rotated twice, or a renamed domain.
+
+	Monitor the free space in _/run_ and _/var_. Run *fence-virtctl doctor* after each change to libvirt's hooks.
+
+## Do not trust an "off" that follows a reboot on a platform
+
+These risks apply only to hosts that fence through an oVirt engine or a fence agent.
 
 *Restart through another host*
-	Hosts that fence through an engine or a fence agent do not know of each other's restarts. Suppose that a _reboot_ through kvm1 has stopped web2, and
-	an _off_ through kvm2 succeeds before the restart. kvm1 then starts web2 in spite of the _off_. Normally, the restart follows at once. It can come a minute
-	later if the platform refuses it at first, and another minute later if the agent has given up on the _reboot_. If the _reboot_ has failed while the
-	platform was still stopping web2, kvm1 starts web2 as soon as it is off, for ten minutes.
+	Such hosts do not know of each other's restarts. Suppose that a _reboot_ through kvm1 has stopped web2, and
+	an _off_ through kvm2 succeeds before the restart. kvm1 then starts web2 in spite of the _off_, normally at once, but after a failure up to ten minutes later.
 
 	After a _reboot_, even one that has failed, send an _off_ to the same host.
 
 *Slow start on a platform*
-	A platform can start a guest after an _off_ has succeeded. With fence agents, that needs a start that takes effect more than five minutes after the agent has
-	timed out, or after the agent has failed for another reason, such as a lost connection. With an engine, it needs a start that the engine has received
-	but does not show yet, while the engine is very slow or has just been unreachable.
+	A platform can still execute a start that seems to have failed, and so start the guest after an _off_ has succeeded.
 
 	After an _off_ that follows a failed restart, check on the platform that no start of the guest is in progress.
 
-*Save during a fence*
-	This needs a rare order of events. A fence finds web2 off. Before the fence has ended, somebody restores web2 and saves it again, and QEMU is
-	killed after it has written the image, but before libvirt has finished the save. The fence then succeeds, although web2 can resume from the new image.
+## Do not count on the restart alone
 
-	Do not start or restore a guest while it is being fenced.
+*Lost restart*
+	A _reboot_ can leave the guest off, for example if the host is reset just after the fence. That destroys no data, but the cluster lacks a node.
 
-*Late power-off*
-	This applies only if you have given the hosts power devices. If the network between two hosts fails, each may power the other off,
-	but only during its own turn, so that one survives. If a power device executes the command after the end of that turn, both hosts can lose
-	power. The late command can also hit a host that has just returned. And if a host crashes just after it has sent the
-	command, it may fail to switch the other host on again. No data is lost, but a host may stay off with its guests.
+	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
+	so that autostart does not make a second instance. Keep the hook active, and use libvirt 11.3 or later, since older versions can kill the new QEMU by mistake.
 
-	Test the device as for "Wrong power device", which cuts the power of a host. The test measures the device, and says if you must raise _TurnSec=_. See RISKS in *fenced-power*(8).
+	If an engine or another platform refuses the start for a minute, the reboot has the result _off-start-failed_ in
+	*fence-virtctl history*. Remove the cause, and start the guest on the platform.
 
 # WHAT FENCED MEANS
 
