@@ -187,8 +187,8 @@ As a further protection, follow "Enabling disk locking" in _shared-storage.md_. 
 
 A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another node.
 
-*A revert to a snapshot without memory is safe*, because the guest boots afterwards. Take such a snapshot while the guest is shut off, and after
-the guest has got its channel, since a revert also brings back the domain's definition. A revert just after a _reboot_ request cancels
+*A revert to a snapshot without memory is safe* for fencing, because the guest boots afterwards. Take such a snapshot while the guest is shut off, and after
+the guest has got its channel, since a revert also brings back the domain's definition. A revert just after a _reboot_ request normally cancels
 the restart, so start the guest yourself.
 
 *A revert to a snapshot with memory is not safe* if the guest has been fenced since the snapshot was taken, and fence-virt does not refuse it.

@@ -55,7 +55,7 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), *local* (true for this one), and *ready*:
 	whether it finds no failure when it examines itself, or null if it was not checked. *counts_as_down* is true for a peer whose
 	guests count as off; for one in maintenance, that needs a majority of the hosts.
-	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under *status* in *fence-virtctl*(8); null
+	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under THE STATUS in *fence-virtctl*(8); null
 	without peers, or if unknown. *if_lost_reason* is the cause of the first two, or what a power-off waits for. *switching* is
 	_off_ or _on_ while this host repeats that command, else null. *power_devices* are this host's devices for it, each with
 	*agent*, *may_power_off*, *tested* (by a real power-off), *state* (_unchecked_, _working_, _failing_ or _disabled_), and
@@ -259,13 +259,16 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	the channel of a member is not connected to a listener
 
 *no-requester*
-	a group's requesters reach no listener
+	a group's requesters reach no listener. To send a request, a running member needs a channel, vsock, or _Sources=_ in its group
 
 *source-missing*
 	a guest of the group asks over TCP or multicast, but _Sources=_ has neither its key nor its address
 
 *wrong-node*, *node-ambiguous*
-	the running cluster has shown that a node is another domain than configured; guests name nodes, and a name cannot be translated
+	the running cluster has shown that a node is another domain than configured; guests name nodes, and a name cannot be translated.
+
+	The cure of _wrong-node_ corrects all wrong pairs with one *add*. Before that, it removes a stopped member that a new domain has replaced. Any other member that
+	loses its node gets its own name as its node, until the cluster shows the right one. These names come from the guests, so read the commands before you run them.
 
 *node-names-multicast*
 	node names arrive by multicast from other than a local guest
@@ -322,7 +325,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	_OnlyHost=yes_ is set, although _AllowAbsent=_ says that another host may have a guest of this one
 
 *peer-unreachable*, *peer-down*
-	a host is silent, or counts as down or in maintenance
+	a host is silent; a host counts as down or is in maintenance.
+
+	To tell a closed port from a stopped corosync, root's status listens to the corosync of a silent host for about a second. That needs a single link over UDP, with numeric addresses.
 
 *fence-waiting*
 	a guest has been waiting for a fence
@@ -376,7 +381,13 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	this host lacks its address in corosync.conf
 
 *corosync-not-loaded*
-	_corosync.conf_ or _authkey_ has changed since corosync read it
+	_corosync.conf_ or _authkey_ has changed since corosync read it. The first host that restarts corosync would use the new file, and could lose the others.
+	After an edit of _corosync.conf_, *corosync-cfgtool -R* ends the warning.
+
+	The status learns of a reload from corosync's messages in the journal. So there is no warning if the journal does not
+	reach back to the change; *connect* reloads corosync in that case, unless only a _keyfile:_ has changed. Nor is there a warning for a setting that
+	corosync accepts but applies only at its next start, such as a port. A false warning remains after the reload if you have turned corosync's
+	logging down, or have removed a setting that corosync reads only at its start. Restarting corosync on that host ends that warning.
 
 *corosync-unsupported*
 	corosync has no quorum provider, or two of its nodes have the same name
@@ -454,7 +465,15 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	only the stored definition of a member has a channel; only the running instance has one
 
 *firewall-blocks*
-	firewalld, nftables, iptables or ip6tables blocks the port of a listener, or may; or this host drops corosync's packets
+	firewalld, nftables, iptables or ip6tables blocks the port of a listener, or may; or this host drops corosync's packets.
+
+	For a member without a channel, the status follows the path from each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
+	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables. The result depends on all of the member's paths:
+
+	- If every path is certainly closed, that is a failure, unless _LocalGuestsOnly=no_ lets a connected host serve the member.
+	- If the status cannot tell, as when a rule admits only some addresses, the verdict is _Ready, but_. A request that the host serves over that path, such as the
+	  monitor of the fence device, ends the warning for two hours.
+	- If one path is open and another is blocked, the status warns, but the verdict stays _Ready_.
 
 *multicast-no-address*
 	a guests' bridge has no address
@@ -475,10 +494,23 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	the socket for peers is enabled, but the executor has none, as with _OnlyHost=yes_
 
 *requests-not-served*
-	a member's requests arrive, and are refused or denied
+	the latest requests of a member on this host were refused by _LocalGuestsOnly=_, were denied although the target is in its group, or could not be called back.
+
+	This failure ends when a request is served or the executor is reloaded. If the request was only a query, it also ends after ten minutes. Only a signed request from the
+	member's port or MAC address counts, and not one with the key of another group.
 
 *last-fence-failed*
-	the last fence that the subject has asked for has failed: a failure for a wrong name of a member, else a warning
+	the last fence that the subject has asked for has failed. The status tracks this for each requester that has a channel, a vsock address or one of this host's keys.
+	The severity depends on the cause:
+
+	- A wrong name for a member is a failure, because every further attempt will fail too. Examples are a misspelled domain, an unknown UUID, a node in place of its domain,
+	  the domain of another node, and the full name of a member that has no pair in _Nodes=_. The failure ends when that requester fences a guest through this host, as in
+	  *test --real*, or when _groups.d_ or a file in it changes.
+	- If the next attempt may succeed, as after a timeout, the problem is a warning, and the verdict is _Ready, but_. A key that is in no group counts as such a cause, and so does an unknown
+	  domain on a host without groups. The warning ends when the target or the requester is fenced, or when the executor is reloaded or restarted.
+
+	The status leaves out a failed query, a packet without a valid signature, and a denial that the groups intend, as for a physical node or any other unknown name.
+	*doctor* shows those. Neither shows a request that the agent has given up before the host had an answer; over multicast, an answer can take ten seconds.
 
 *device-map-outdated*
 	a member has another UUID than in the map that *add* has printed

@@ -34,115 +34,19 @@ _$NO\_COLOR_ is set.
 # INSPECTION COMMANDS
 
 *status* [--timeout=_SECONDS_]
-	Show whether every group member could be fenced now, on whichever host it runs. This is a dry run; see GetHealth in
-	*org.fencevirt1*(5) for its limits.
+	Show whether every group member could be fenced now, on whichever host it runs. The first line is the verdict; see THE STATUS.
 
-	```
-	Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
-	Accepting requests over serial, corosync.
-	Backend: cluster.
-
-	GROUP  GUEST  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
-	web    wbe3   not here  -           -            node3  -     -           no
-	web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
-	```
-
-	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
-	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
-	but not reloaded. It names a peer in maintenance as _out of service_. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
-	root does the verdict include the channels, the network and the trials of this host.
-
-	The _trials_ observe what a fence needs. The status starts the listeners and the service for callbacks, unless they
-	are running, and sends a harmless request through the serial, TCP and multicast listeners to the executor. It starts the services for
-	starts and saved images only if their last run has failed, or if they have not run since the boot or the last *systemctl daemon-reload*.
-	It starts the service for power devices only if its unit cannot be loaded, or its socket is not active.
-	*doctor* always starts them. *metrics*, and a host that answers the status of another, apply that rule to an idle listener too, so
-	their trials add nothing to the journal of an idle host. *host* and *explain* make no trials. A service that is masked,
-	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.
-	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
-	one whose port the firewall closes on the loopback interface.
-
-	A running member needs one of these to send a request: a channel, vsock, or _Sources=_ in its group. For a member
-	without a channel, the status follows the path from each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
-	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables.
-
-	If every path is certainly closed, that is a failure, unless _LocalGuestsOnly=no_ lets a connected host serve the member. If the status cannot tell, as when a firewall rule admits only some addresses, the first line says
-	_Ready, but_. A request that the host serves over that path, such as the monitor of the fence device, ends the warning for two hours. If one path
-	is open and another is blocked, the status warns, but the first line stays _Ready_.
-
-	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A wrong
-	name for a member is a failure: the full name of a member without a pair, a misspelled domain, an unknown UUID, a node in place of its domain,
-	or the domain of another node. It lasts until that requester fences a guest through this host, as in *test --real*, or
-	until _groups.d_ or a file in it changes. With other causes, except those of the next paragraph, the first line says _Ready, but_, until the
-	target or the requester is fenced, or the executor is reloaded or restarted. Those causes include a key that is in no group, and an unknown
-	domain on a host without groups. A denial that the groups intend, as for a physical node or any other unknown name, a failed query and a packet without a valid signature appear only in
-	*doctor*. A request that the agent gives up before the host has an answer is not shown; over multicast, that can take ten seconds.
-
-	If the running cluster has shown that a node is another domain than its pair says, the status fails, and prints the *add* that corrects all
-	such pairs. A stopped member that a new domain has replaced is removed first. Any other member that loses its node gets its own name as its
-	node, until the cluster shows the right one. These names come from the guests, so read the commands before you run them.
-
-	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
-	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or for a query after ten
-	minutes. Only signed requests count, from the member's port or MAC address, and not with the key of another group.
-
-	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
-	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
-	A host that is cut off speaks only for itself, and says so. One in maintenance prints two lines: since when and by whom, and which host to ask.
-	Each host asks all others during its examination, so the cost of a call grows with the square of their
-	number.
-
-	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
-	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_.
-
-	The status warns if _corosync.conf_ or _authkey_ has changed, but corosync has not loaded the new file. The first host that restarts corosync
-	would then use that file, and could lose the others. For example, the warning appears after you have edited _corosync.conf_ on kvm1, and ends
-	with *corosync-cfgtool -R*.
-
-	The status learns of a reload from corosync's messages in the journal, which has three consequences. There is no warning if the journal does not
-	reach back to the change; *connect* reloads corosync in that case, unless only a _keyfile:_ has changed. There is no warning for a setting that
-	corosync accepts but applies only at its next start, such as a port. And a false warning remains after the reload if you have turned corosync's
-	logging down, or have removed a setting that corosync reads only at its start. Restarting corosync on that host ends that warning.
-
-	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
-	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
-	_a rebooted guest may not come back_, as with a masked unit, a full _/run_, an inactive libvirt network or storage pool, a
-	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
-	Files on a file server are not examined for this, and networks and pools only by root.
-
-	While a fence waits, the cause of a failed one lasts, or a host is lost, the lines after the verdict say what to do: _This needs you_, with one command, or _No action
-	needed_. Each such fence follows, after _Blocked:_. The tables then leave out what another loss would do.
-
-	```
-	Not ready: kvm2: does not answer
-	This needs you: if you can log in to kvm2, repair the network between the hosts. Only if you cannot,
-	                switch it off by hand, or run:
-	    fence-virtctl host kvm2 power-off
-	```
-
-	A column that is empty in every row is left out.
-
-	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
-	_AllowAbsent=_ leaves to another host. Times are from this host's journal, and LAST FENCED also from the last 200 fences of each host that
-	answers. LAST ASKED requires a transport that
-	identifies the requesting domain.
-
-	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
-	another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
-	(_read-power_); or any loss needs a person (_needs-person_), which is a warning. For a host that is
-	_unresponsive_ already, the table says only what will happen without a person.
-
-	If a host of a corosync cluster does not answer, root's status listens to its corosync for about a second, to tell a closed port
-	from a stopped corosync. That needs a single link over UDP, with numeric addresses.
-
-	What does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
+	A host or backend that does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
 	to at most 60. A connected host gets three seconds more to report its own result.
 
+	On connected hosts, the status also checks that all hosts have the same groups and keys, the same configuration and key of corosync, and the same
+	values of _Nodes=_, _Default=_, _Never=_, _MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and the settings of _[Power]_.
+
 *doctor*
-	Look for every known reason why fencing would fail, and print its cause and cure. It starts idle services for its trials, and changes nothing else. It has the
-	problems of *status*, and adds what takes longer: the executor's check of the configuration, shared images, the names in
-	corosync.conf, the power devices, and the last hour's denied and refused requests. Apart from a disabled power device, it fails
-	only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what
+	Look for every known reason why fencing would fail, and print its cause and cure. *doctor* starts idle services for its trials, and changes nothing else. It reports the
+	problems of *status*, and adds the checks that take longer: the executor's check of the configuration, shared images, the names in
+	corosync.conf, the power devices, and the last hour's denied and refused requests. A disabled power device is a failure here, although
+	it is a warning in the status. Otherwise *doctor* fails only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what
 	follows _Ready, but_ in the status.
 
 	```
@@ -222,6 +126,84 @@ _$NO\_COLOR_ is set.
 *metrics* [--output=_FILE_] [--timeout=_SECONDS_]
 	Print the status as OpenMetrics text, or atomically replace _FILE_ with it; see *fence-virt-metrics*(8). The default
 	timeout is 20 seconds.
+
+# THE STATUS
+
+*status* makes a dry run of a fence of every member, and examines what a fence needs on the host. Each problem that it finds is either a _failure_ or a
+_warning_, and is printed with its cause and its cure. *fence-virtctl-json*(5) lists all problems.
+
+## The three verdicts
+
+*Ready: 4 of 4 guests can be fenced*
+	Every member can be fenced, and no known problem would make the failover of a guest fail. The exit status is 0.
+
+*Ready, but* ...
+	No problem is a failure, but a warning says that a failover could still go wrong. The exit status is 0. The rest of the line says what would go wrong:
+
+	- _a stopped guest could not be fenced_, as with a shared boot disk on a single host;
+	- _a rebooted guest may not come back_, as with an inactive libvirt network, a missing disk, or a start that is held;
+	- or a problem that may defeat a request, such as a firewall that may block it, a group that does not allow _reboot_, or a guest's last fence that has failed.
+
+*Not ready:* ...
+	A member cannot be fenced, or another problem is a failure, such as an unresponsive host, a failed unit, or files that were changed
+	but not reloaded. The rest of the line names the failure to cure first. The exit status is 1.
+
+## In scripts and alerts
+
+- The exit status does not tell _Ready_ from _Ready, but_. Use _fully\_ready_ of *--json* for that.
+- Other warnings leave the verdict at _Ready_. Among them are a host that is _down_, a power device that does not work, a host whose loss would
+  need a person, a fence that is still waiting, and a member that has stayed off since its fence. Watch the problems too, as the alerts of *fence-virt-metrics*(8) do.
+- Run the status as root. For another user, the verdict leaves out this host's channels, network and trials, and libvirt's networks and pools.
+- All connected hosts print the same verdict, so ask any of them. But a host that is cut off speaks only for itself, and a host in maintenance says _Not ready_
+  while the others say _Ready_ and name it as _out of service_.
+- Each host asks all others during a call, so the cost of a call grows with the square of their number.
+- After a failed fence, the verdict can stay _Ready, but_ or _Not ready_ until a later fence succeeds; see _last-fence-failed_ in *fence-virtctl-json*(5).
+- With _Default=allow_, every domain is listed, and a domain that cannot be fenced is only a warning.
+- A dry run cannot foresee everything; see GetHealth in *org.fencevirt1*(5). Only *test --real* proves a fence.
+
+## The output
+
+```
+Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
+Accepting requests over serial, corosync.
+Backend: cluster.
+
+GROUP  GUEST  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
+web    wbe3   not here  -           -            node3  -     -           no
+web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
+```
+
+STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
+_AllowAbsent=_ leaves to another host. The times are from this host's journal; LAST FENCED also counts the last 200 fences of each host that
+answers. LAST ASKED requires a transport that identifies the requesting domain. A column that is empty in every row is left out.
+
+With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
+another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
+(_read-power_); or any loss needs a person (_needs-person_). For a host that is
+_unresponsive_ already, the table says only what will happen without a person.
+
+The problems follow the tables. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
+
+During an incident, the lines after the verdict say what to do: _This needs you_, with one command, or _No action needed_. An incident is a lost host,
+a fence that waits, or a failed fence whose cause lasts. Each such fence follows, after _Blocked:_. The tables then leave out what another loss would do.
+
+```
+Not ready: kvm2: does not answer
+This needs you: if you can log in to kvm2, repair the network between the hosts. Only if you cannot,
+                switch it off by hand, or run:
+    fence-virtctl host kvm2 power-off
+```
+
+## Trials
+
+A service that is idle may be unable to start. So the status makes _trials_: it starts the idle services that a fence needs, and sends a harmless request through
+the serial, TCP and multicast listeners. A trial leaves no audit record, counts towards no limit, and reaches no guest or power device.
+
+systemd logs each start. The status therefore relies on the last successful run of some services, and *metrics* does so for the listeners too, which keeps
+the journal of an idle host quiet. *doctor* starts all of them.
+
+A listener that this host cannot reach is only started, and gets no request. That applies to vsock and IPv6 multicast, to a listener with _BindToDevice=_ or _IPAddressDeny=_, and to
+a port that the firewall closes on the loopback interface.
 
 # GROUP AND KEY COMMANDS
 
@@ -546,7 +528,7 @@ and members may always fence each other over a channel or vsock, without a key.
 
 0 on success, 1 on failure, 2 on a usage error.
 
-*status* fails unless it says _Ready_; *metrics* does not. *doctor* and *test* fail if a check fails; warnings do not count.
+*status* fails if the verdict is _Not ready_; *metrics* succeeds whatever the verdict. *doctor* and *test* fail if a check fails; warnings do not count.
 *explain* fails if the request is denied, or its target is not found.
 
 # FILES
