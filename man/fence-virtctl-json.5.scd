@@ -510,7 +510,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	  domain on a host without groups. The warning ends when the target or the requester is fenced, or when the executor is reloaded or restarted.
 
 	The status leaves out a failed query, a packet without a valid signature, and a denial that the groups intend, as for a physical node or any other unknown name.
-	*doctor* shows those. Neither shows a request that the agent has given up before the host had an answer; over multicast, an answer can take ten seconds.
+	*doctor* shows those. The status also leaves out a request that the agent has given up before the host had an answer; over multicast, an answer can take ten seconds.
 
 *device-map-outdated*
 	a member has another UUID than in the map that *add* has printed

@@ -16,9 +16,8 @@ you need them, beginning with _setup.md_.
 The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5).
 *help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
 
-Except in *gate*, a node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a
-_GROUP_ consider only its nodes; the others refuse a node name that stands for different domains. *add* refuses _NODE_=_DOMAIN_,
-the order of pcmk_host_map, unless it has *--exact*.
+In place of a domain, you can give its node name from _Nodes=_, except in *gate*. If a domain has that name too, the domain is meant. A command that takes a
+_GROUP_ considers only the nodes of that group. Any other command refuses a node name that stands for different domains in different groups.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
@@ -112,7 +111,7 @@ _$NO\_COLOR_ is set.
 	_rebooted (also unfinished)_. Equal attempts of one requester share the row of the newest, as in _unreachable (60 times since
 	03:12:19)_. A new row begins when a domain or host has changed its state, or after 20 minutes without an attempt.
 
-	A row says what has happened, and leaves out the advice if the record has _FENCE\_SUMMARY_; *status* has the cure that applies now. Lines are
+	A row says what has happened, and usually leaves out the record's advice, because *status* has the cure that applies now. Lines are
 	wrapped at 120 columns, or at the width of a narrower terminal. *--json* and *journalctl -t fence-virt* have each record with its
 	whole reason.
 
@@ -135,7 +134,7 @@ _warning_, and is printed with its cause and its cure. *fence-virtctl-json*(5) l
 ## The three verdicts
 
 *Ready: 4 of 4 guests can be fenced*
-	Every member can be fenced, and no known problem would make the failover of a guest fail. The exit status is 0.
+	As far as the host can tell, every member can be fenced now, could be fenced after a crash, and would come back from a reboot. The exit status is 0.
 
 *Ready, but* ...
 	No problem is a failure, but a warning says that a failover could still go wrong. The exit status is 0. The rest of the line says what would go wrong:
@@ -218,12 +217,14 @@ Access: key:web may no longer fence web3.
 
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
-	channel. Prints the commands for the guests' cluster. For a group without channels, these name the active listener and
-	its address, so enable that first. Such a group gets a device with a map, which has UUIDs if multicast requests can reach
-	other hosts. If a member then gets a new UUID, the status warns until *add* has printed the new map. On a connected host,
+	channel. Then print the commands that create the fence device in the guests' cluster. On a connected host,
 	*add* and *remove* name the hosts that they have not changed.
 
-	The commands are those of pcs. For the others, repeat *add* with *--dry-run --json*, and see *next* in *fence-virtctl-json*(5):
+	For a group without channels, the printed commands name the active listener and its address, so enable that listener first. The device of such a group
+	has a _pcmk\_host\_map_. If multicast requests can reach other hosts, the map names the domains by UUID. When a member then gets a new UUID, the status
+	warns until *add* has printed the new map.
+
+	The printed commands are for pcs and this project's agent. For other commands, repeat *add* with *--dry-run --json*, and see *next* in *fence-virtctl-json*(5):
 
 	- For crmsh, take *next.crm*, or *next.without_map.crm* for a device with _node\_names=1_, and *next.crm_property*.
 	  *next.crm_update* updates a device that has a map.
@@ -234,20 +235,21 @@ Access: key:web may no longer fence web3.
 	once, which is the default since Pacemaker 3.0.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
-	differs. The argument is split at its last "=", so append "=" to a name that contains one.
+	differs. The argument is split at its last "=", so append "=" to a name that contains one. _pcmk\_host\_map_ has the opposite order, so *add* refuses a pair
+	that looks like _NODE_=_DOMAIN_, unless you give *--exact*.
 
 	A domain that runs without a virtio-serial controller gets its channel at its next power-off and start. For a transient
 	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
 
-	The command refuses if a key would lose access to a member, as when the first group ends _Default=allow_: keep the key
-	with *--key*, or accept the loss with *--exact-keys*. Without *--exact*, it also refuses a new group whose name
-	suggests that _GROUP_ was forgotten. It warns of a new group whose name resembles another's, and of a group in which only
+	*add* refuses if a key would lose access to a member. That happens with the first group of a host, which ends _Default=allow_. Keep the key
+	with *--key*, or accept the loss with *--exact-keys*. *add* also refuses a new group whose name
+	suggests that you have left out _GROUP_, unless you give *--exact*. It warns of a new group whose name resembles another's, and of a group in which only
 	some members have a channel.
 
 	On a host without peers and without _OnlyHost=yes_, a member that boots from shared storage cannot be fenced once it has
-	stopped. If any group has such a member, the command ends by asking whether another host can run it. Only the answer _no_
-	or _n_ acts, like *--only-host*. With *--json*, or unless standard input and output are a terminal, it warns instead.
-	*--dry-run* does neither.
+	stopped. If any group has such a member, the command ends by asking whether another host can run it. The answer _no_
+	or _n_ has the effect of *--only-host*, and any other answer changes nothing. With *--json*, or if standard input or output is not a terminal, the command warns instead of asking.
+	With *--dry-run*, it neither asks nor warns.
 
 *add* [_GROUP_] --only-host
 	Set _OnlyHost=yes_, and change nothing else. _GROUP_ must exist; the setting covers all groups.
@@ -329,8 +331,8 @@ Access: key:web may no longer fence web3.
 	host has a different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to
 	those that have none, provided that the former agree.
 
-	It deletes the file of *--only-host*: before a host gets the files of others, or else just before the hosts get their start
-	gates. If another file sets _OnlyHost=yes_, or that one has further settings, it refuses, and prints the command that removes the line.
+	A connected host cannot be the only host, so *connect* deletes the file that *--only-host* has written. If another file sets _OnlyHost=yes_, or that
+	file has further settings, *connect* refuses, and prints the command that removes the line.
 
 	Each *--remove* takes the host that follows it out of the cluster. Name all hosts that stay, or none. The host must be down, or
 	else have the same groups as the others and run no member. Its node and its power devices are removed from the other hosts. If
@@ -340,10 +342,11 @@ Access: key:web may no longer fence web3.
 	_power.conf_, and the keys that the other hosts have too. The host's start gate stays closed. If the host cannot be reached,
 	repeat the command once it can. A host that has never joined becomes a single host again, and keeps the guests' keys.
 
-	*connect* changes the nodes only in a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers
-	of votes. It then maintains _two_node_. While Pacemaker runs, it only adds nodes. It uses any other cluster as it is, copies the
-	cluster's files to a host that lacks them, and does the rest of a removal once the node is gone. If every host has the same
-	changed file or key, it makes corosync load that. It never overwrites a key of corosync.
+	*connect* edits the node list only in a _corosync.conf_ that it has written itself, and that has no second link, quorum device or numbers
+	of votes. In such a file it also maintains _two_node_. While Pacemaker runs on the hosts, *connect* only adds nodes.
+
+	In any other cluster, you edit the node list yourself. *connect* then copies the cluster's files to a host that lacks them, and *--remove* does the rest of a removal
+	once you have removed the node. If every host has the same changed _corosync.conf_ or key, *connect* makes corosync load it. *connect* never overwrites a key of corosync.
 
 	All hosts are checked before any is changed. Those that corosync does not connect yet must exchange datagrams on its port,
 	unless it has several links or does not use UDP. A host gets its start gate only once corosync has connected it. After a later
@@ -361,9 +364,13 @@ Access: key:web may no longer fence web3.
 	It uses this host's power devices for that host, in their order, also those without *--may-power-off*. It succeeds once the
 	host's guests count as off on the evidence of a device. The host stays off.
 
-	It refuses a host that is _up_. Without *--force*, it also refuses one that may be in service. That is so if its fence-virt does not answer, but it is
-	a member of corosync or, with AMQP, is connected to the broker or answers the probe outside a maintenance. It is also so if this host is in maintenance,
-	has lost corosync or the broker, or lacks a majority. See "By an operator" in *fenced-power*(8).
+	The command refuses a host that is _up_. Without *--force*, it also refuses in these cases, because the host may be in service:
+
+	- The host's fence-virt does not answer, but the host is a member of corosync.
+	- With AMQP, the host is connected to the broker, or it answers the probe and is not in maintenance.
+	- The host on which you type the command is in maintenance, has lost corosync or the broker, or lacks a majority.
+
+	See "By an operator" in *fenced-power*(8).
 
 *host* _NAME_ power-on
 	Switch a host on through its power devices. The command refuses until a confirmation that lasts only ten minutes has expired.
@@ -389,8 +396,8 @@ Access: key:web may no longer fence web3.
 	Withdraw the "down" state, whatever has set it.
 
 *host* _NAME_ forget
-	Drop a host that is no longer configured or only votes, and permanently treat its guests as off. Needed only if it was
-	not down when removed.
+	Drop a host that is no longer configured or is listed in _VotingOnly=_, and permanently treat its guests as off. You need this command only if the host was
+	not down when it was removed.
 
 *host* _NAME_ power [_OPTION_...] _AGENT_ _NAME=VALUE_...
 	Verify a power device of that host, which must be up, and save it on this host; see *fenced-power*(8). It replaces a
@@ -401,8 +408,8 @@ Access: key:web may no longer fence web3.
 	*--all-hosts* saves the device on every host but _NAME_, and also works with *--remove*.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
-	the host runs guests, unless *--force* is given. The host may be in maintenance, which its boot then ends. It then does not report its
-	guests, so check that it runs none, and give *--force*. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
+	the host runs guests, unless *--force* is given. A host in maintenance does not report its
+	guests, so check that it runs none, and give *--force*. Its boot then ends the maintenance. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
 	only to choose between two.
 
 *host* _NAME_ power --new-password [--all-hosts] [--dry-run] [_AGENT_]
@@ -491,15 +498,22 @@ in doubt.
 
 *import* _FILE_ [--apply] --swap
 	Replace fence_virtd. Without *--apply*, _FILE_ must have been imported, as *--compare* checks. The command restarts the executor, runs
-	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
-	start or the request does not come through, the command fails, restores what ran before, and says which daemon that is. The imported files
-	stay, and so does the new socket if fence_virtd cannot be started again. If this host cannot reach the listener, the command only starts it,
-	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, if it lets guests ask without a key,
-	if a serial listener has no usable _path_ and _channels.conf_ has no _BindDirectory=_, or if fence_virtd runs outside _fence_virtd.service_.
+	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If this host cannot reach the listener, the
+	command only starts it, and says so.
+
+	If the listener does not start or the request does not come through, the command fails, restores the daemon that ran before, and names it. The imported files
+	stay. If fence_virtd cannot be started again, the new socket stays too.
+
+	The swap is refused in these cases:
+
+	- _FILE_ has a URI that fence-virt cannot use, such as a remote one.
+	- _FILE_ lets guests ask without a key.
+	- A serial listener has no usable _path_, and _channels.conf_ has no _BindDirectory=_.
+	- fence_virtd runs outside _fence_virtd.service_.
 
 *import* _FILE_ --compare
-	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*
-	keeps a copy, or each file that *--apply* would write exists with those contents. After the swap,
+	Check that _FILE_ and its key have been imported. _FILE_ counts as imported if it equals the copy that *--apply* keeps in
+	_/var/lib/fence-virt-accepted/fence\_virt.conf_, or if each file that *--apply* would write exists with those contents. After the swap,
 	a start of _fence_virtd.service_ runs this for _/etc/fence_virt.conf_, and then restarts the executor in its place.
 
 *import* --verify
