@@ -95,8 +95,8 @@ These options select a transport, in order of precedence:
 	The agent waits while the device is busy or the host is not connected. It retransmits every two seconds, so that a
 	restarted host receives the request.
 
-	All agents of a guest share the device. If a request takes more than 0.3 seconds, the agent releases the device, and
-	opens it only to ask for the result, usually twice a second or more. With fence_virtd, it keeps the device.
+	All agents of a guest share the device. An agent releases the device while it waits for a slow request, so that the others can ask.
+	With fence_virtd, the agent keeps the device until the reply.
 
 *-A* _ADDRESS_ [_channel_address_]
 	QEMU's VM channel, a TCP forward of its user networking, usually at 10.0.2.179. Replies are not authenticated, so use
@@ -131,9 +131,11 @@ only if the address accepts a connection within a second.
 
 # THE MONITOR
 
-If corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are. The agent gets the nodes from *corosync-cmapctl*. It asks
-each that is a neighbor on the first link by ARP or neighbor discovery, and by a ping that no router forwards, and waits up to 0.3 seconds for their answers.
-The monitor fails if the host finds a contradiction; see "Which domain is the node" in *fence-virt*(7). On the command line, the agent reports only with *-N*.
+A wrong name would make the host fence the wrong guest. So if corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are.
+The monitor fails if that contradicts the host's configuration; see "Which domain is the node" in *fence-virt*(7).
+
+The agent gets the nodes from *corosync-cmapctl*. It probes each node that is a neighbor on corosync's first link, by ARP or neighbor discovery and by a ping
+that no router forwards, and waits up to 0.3 seconds for the answers. On the command line, the agent reports only with *-N*.
 It reports nothing while *crm_node*(8) has another name for this node than corosync, as between a reload with new names and Pacemaker's restart.
 
 # A NODE WITHOUT A NETWORK
@@ -142,14 +144,12 @@ When a cluster of two nodes splits, each node asks to fence the other. A channel
 network, and if that node wins, no client reaches the service. So before an _off_ or _reboot_ over a channel or vsock, whether
 selected or detected, the agent looks at its own network. If corosync runs, it lets a healthy node fence first in each of these cases:
 
-- Every address that corosync uses is gone, or is on an interface without a carrier. The transport _udp_ then moves to the
-  loopback address, which counts too.
-- The node's firewall refuses to send to corosync on every other node, and also a reply from UDP port 9 to every default gateway of the same address
-  family. This needs such a gateway, and numeric addresses in _corosync.conf_ or names from _/etc/hosts_.
-- The node has default gateways, none answers ARP or neighbor discovery within two seconds, and it is not among a majority of the nodes. An answer from
-  the guest's own tap device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
+- Every address that corosync uses is gone, or is on an interface without a carrier.
+- The node's firewall blocks both corosync's packets to every other node and replies to the default gateways. This check needs a gateway of the same address
+  family, and numeric addresses in _corosync.conf_ or names from _/etc/hosts_.
+- The node has default gateways, none answers ARP or neighbor discovery within two seconds, and the node is not among a majority of the nodes.
 
-The last case is weak evidence, since the gateway itself may have failed. What the agent cannot read, as without root, is no reason to wait. It logs the
+The first two cases are strong evidence. The last is weak evidence, since the gateway itself may have failed. The agent does not wait because of a check that it cannot make, as without root. It logs the
 reason for a wait to standard error and to syslog. A _monitor_ logs a warning there if it finds one of these cases, but succeeds. Pacemaker monitors a device
 on one node only; to check another, run *fence_virt -o monitor* there.
 
@@ -172,15 +172,11 @@ that has weak evidence.
 
 The node then asks in any case, after its own *-w*, so one node survives even if both have waited. It asks earlier in these cases:
 
-- Its network is back. If *crm_simulate*(8) shows that _priority-fencing-delay_ holds this node back, it first gives the other node ten seconds, and
-  also the device's delay once the two have rejoined. So after an outage of both nodes, the preferred one still wins. Without that property, a delay of the
-  device is repeated, scaled to at most ten seconds.
-  If only the carrier is back, and the gateway is silent, the node waits at least 40 seconds more.
+- Its network is back. The node first gives the other node a short head start if the cluster's delays prefer that one. So after an outage of both nodes, the preferred one still wins.
 - The host reports the target as off.
-- Pacemaker is about to give up. The wait ends when the last attempt of _stonith-max-attempts_ begins, or halfway through it if it is the only one.
+- Pacemaker is about to give up, because the last attempt of _stonith-max-attempts_ has begun.
 
-Pacemaker ends an agent at its timeout, and the next attempt continues the wait from _/run/fence\_virt.race1_. If _/run_ is full, the
-wait counts from the split instead, which includes the time of earlier fencing levels. The fencing history shows the earlier attempts as
+Pacemaker ends an agent at its timeout, and the next attempt continues the wait. The fencing history shows the earlier attempts as
 failed. With fencing levels, Pacemaker tries the next level after each of them.
 
 The agent cannot see Pacemaker's count of failures, which lasts until a fence of that target succeeds. After earlier failures, Pacemaker can
@@ -188,20 +184,17 @@ therefore give up during a wait, until its next _cluster-recheck-interval_. _sto
 
 The wrong node can still survive in these cases:
 
-- The attempts run out: with a timeout of 20 seconds, before strong evidence has outlasted weak evidence, and with only one or two attempts, even before
-  a healthy node asks.
-- A node's network returns while Pacemaker delays its next attempt, so that it cannot ask yet.
+- Pacemaker's attempts run out before the wait is over. With a timeout of 20 seconds, a node with strong evidence may then ask before one with weak evidence.
+  With only one or two attempts, it may even ask before a healthy node.
 - The fenced node boots without a network, and fences the survivor in turn. That needs _no-quorum-policy=ignore_, or _wait\_for\_all: 0_ in _corosync.conf_.
 
 The agent does not notice:
 
 - A fault beyond the gateway, or a firewall that drops only incoming packets.
-- A fault outside the guest that leaves corosync its carrier, if the node has no default gateway but an address of its own, or has one that still
-  answers, as on a second card for management. On a card with a carrier, a gateway with a static neighbor entry counts as one that answers, and so does a
-  default route without a gateway, such as that of a VPN.
+- A fault outside the guest that leaves corosync its carrier, unless a default gateway goes silent too. So the agent misses such a fault if the node has no default gateway, or is its own.
+  It also misses the fault if a gateway still answers, as on a second card for management. On a card with a carrier, a gateway with a static neighbor entry
+  counts as one that answers, and so does a default route without a gateway, such as that of a VPN.
 - Any fault if corosync uses SCTP.
-
-A firewall without connection tracking that refuses UDP to the gateway looks like one that drops everything once it also blocks corosync.
 
 # KEY
 
