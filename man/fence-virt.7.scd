@@ -14,14 +14,15 @@ _transport_: a channel (called _serial_ in unit names and in the status), vsock,
 authenticates the requester and checks the _groups_, which say who may fence whom. A _backend_, usually libvirt, then
 destroys the domain. *fence-virtctl*(8) sets all this up, and shows whether each guest can be fenced.
 
-The manual pages are the reference. To set up or run a site, follow the guides in _/usr/share/doc/fence-virt-host/docs_:
+The manual pages are the reference. To set up or run a site, begin with the quick start in _/usr/share/doc/fence-virt-host/README.md_, and
+follow the guides in the folder _docs_ beside it:
 
 [[ _concepts.md_, _planning.md_
 :< the terms, and what to decide first
 |  _setup.md_, _transports.md_
-:  installing, and fencing a first guest
+:  beyond the quick start: labs, fence devices, other transports
 |  _several-hosts.md_, _amqp.md_, _sbd.md_
-:  connecting hosts and power devices
+:  two or more hosts, and their power devices
 |  _shared-storage.md_
 :  labelling images, disk locking
 |  _before-production.md_
@@ -33,9 +34,11 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 |  _maintenance.md_
 :  maintenance, upgrade, backup, removal
 |  _runbook.md_
-:  *when a host is lost or a fence fails*
+:  *when a host is lost, a fence fails or the status is not ready*
 |  _migration.md_, _ansible.md_, _other-platforms.md_
 :  fence_virtd, Ansible, oVirt and others
+|  _platforms.md_, _building.md_, _performance.md_
+:  what has been tested, building from source, measurements
 
 # GUARANTEES
 
@@ -363,7 +366,7 @@ _shared-storage.md_ says which kinds of storage have been tested.
 
 ## Which domain is the node
 
-A cluster asks for a node, and the host ends a domain. Two witnesses check that they are the same:
+A cluster asks to fence a node, and the host destroys a domain. Two _witnesses_ check that they are the same:
 
 - At each _monitor_, our agent tells the host its own node name, and the MAC address of each other node of the running corosync that answers on its
   first link. The host knows which running domain, here or on a connected host, has that address.
@@ -383,14 +386,14 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 :  web2 was copied to a host that is not connected
 :  web2 runs here or on a connected host, or is undefined
 
-An objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. It only refuses, and never changes a pair.
-It counts only from a requester that may fence the domain. Should one be wrong, run _rm -f /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
+A witness's objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. An objection only makes requests fail, and never changes _Nodes=_.
+The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, run _rm -f /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
 each host.
 
 The host does not know a device's _pcmk\_host\_map_. So a wrong map fails only at the fence: if _Nodes=_ gives the node to another member, or if a
 monitor of the last ten minutes has shown the domain to be another node. For that, our agent must have named the node; see *fence_virt*(8).
 
-Without evidence, a fence proceeds. The witnesses do not see:
+If no witness objects, a fence proceeds, so the witnesses do not replace a real test. They do not see:
 
 - a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
 - the other nodes behind a router or proxy ARP. The agent then reports only its own node, which is the one that runs the monitor;
@@ -426,15 +429,10 @@ Without evidence, a fence proceeds. The witnesses do not see:
 - _OnlyHost=_ or _EndedHereSec=_ of *fence-virt.conf*(5) tells the host that the guest runs nowhere else.
 - The agent has missed the reply to a kill, and asks again; see "Lost reply" under REMAINING RISKS.
 
-If an agent on a serial port is killed while it waits, the host assumes that the reply has arrived, so the next attempt can fail. In that
-case, check that no other host runs the guest, and start it on this host. The next fence then succeeds.
-
 If a single host without _OnlyHost=yes_ has killed a guest with shared disks, it restarts the guest only before it replies; see *fenced-gate*(8).
 
-Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
-it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
-_virsh start_. A guest that was suspended during its migration looks the same after libvirt has resumed it. Its fence therefore fails in the same
-way, unless the fence itself has aborted the migration and libvirt has confirmed that.
+A fence can also fail although it has killed the guest, as after a migration that could not be aborted. Whenever the fence of a stopped guest keeps failing
+because another host may run it, check that no other host does, and start the guest here with *virsh start*. The next fence then succeeds.
 
 ## Local and shared disks
 
@@ -528,13 +526,12 @@ would refuse its writes. Extended attributes do not help: libvirt disregards the
 So if the clean-up takes longer than half a second, connected hosts refuse to start the guest until it has ended. Repair or restart libvirt on the guest's old
 host, or switch that host off. The old host does not enter maintenance meanwhile. If the refusal outlasts a restart of libvirt and its scripts,
 run *rm /run/fence-virt-helpers/relabelled/*_UUID_ there, with the domain's UUID.
-Hosts that are not connected have no such protection, so do not stop corosync or fence-virt on the old host either. Nor has an image on a local file system that the old host exports.
 
-With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing
-files, and no start has to wait; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members
-that lack the label, and prints the commands for those that are shut off. It covers disk images on NFS, SMB, CephFS, GFS2, OCFS2,
-GPFS, Lustre, BeeGFS, 9p and FUSE file systems. It does not warn with _OnlyHost=yes_, with _dynamic_ownership = 0_ in _qemu.conf_,
-or if the server squashes root.
+This protection needs connected hosts, so do not stop corosync or fence-virt on the old host meanwhile. It does not cover an image on a local file system that the old host exports.
+
+A label on the disk avoids all this, and *fence-virtctl doctor* warns of members that lack it; see "Labelling images on NFS" in _shared-storage.md_.
+The warning covers disk images on NFS, SMB, CephFS, GFS2, OCFS2, GPFS, Lustre, BeeGFS, 9p and FUSE file systems. There is no warning with _OnlyHost=yes_,
+with _dynamic_ownership = 0_ in _qemu.conf_, or if the server squashes root.
 
 # UNITS
 
