@@ -238,7 +238,8 @@ the restart, so start the guest yourself.
 
 *Write out of sight*
 	A fence waits for the guest's writes, but only on the disks that libvirt knows. It does not wait for a disk in _<qemu:commandline>_, nor for one that is passed
-	as a descriptor under another path. And the host sees a write only until it has left the kernel. A storage server or FUSE daemon that executes
+	as a descriptor under another path. The host can also miss a disk of a crashed guest if the hook is not active, and a stopped server that the disk names by
+	an outdated address. And the host sees a write only until it has left the kernel. A storage server or FUSE daemon that executes
 	the write much later can overwrite what the cluster has written since.
 
 	Define all disks in libvirt, name a network disk's server by its present address, and keep the hook active. On a LUN, add storage fencing such as *fence_scsi*(8) as a second level.
@@ -521,7 +522,7 @@ that host answers or is down. If only one host has the domain and its disks, tha
 
 libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. The reply to a
 fence can come before that; see QUIET DOMAINS in *fenced-change*(8). An instance on another host could then no longer open the image, and NFS
-would refuse its writes. Extended attributes do not help: libvirt disregards the reference count that another host has stored there.
+would refuse its writes.
 
 So if the clean-up takes longer than half a second, connected hosts refuse to start the guest until it has ended. Repair or restart libvirt on the guest's old
 host, or switch that host off. The old host does not enter maintenance meanwhile. If the refusal outlasts a restart of libvirt and its scripts,
