@@ -194,7 +194,7 @@ A fenced guest must boot. With memory from before the fence, the guest would sti
 the guest has got its channel, since a revert also brings back the domain's definition. A revert just after a _reboot_ request normally cancels
 the restart, so start the guest yourself.
 
-*A revert to a snapshot with memory is not safe* if the guest has been fenced since the snapshot was taken, and fence-virt does not refuse it.
+*A revert to a snapshot with memory is not safe*, because the guest may have been fenced since the snapshot was taken. fence-virt does not refuse such a revert.
 
 *Old memory*
 	fence-virt refuses to resume a managed save image from before a fence, and refuses *virsh restore* until the guest has run again.
