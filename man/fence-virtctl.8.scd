@@ -16,9 +16,8 @@ you need them, beginning with _setup.md_.
 The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5).
 *help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
 
-Except in *gate*, a node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a
-_GROUP_ consider only its nodes; the others refuse a node name that stands for different domains. *add* refuses _NODE_=_DOMAIN_,
-the order of pcmk_host_map, unless it has *--exact*.
+In place of a domain, you can give its node name from _Nodes=_, except in *gate*. If a domain has that name too, the domain is meant. A command that takes a
+_GROUP_ considers only the nodes of that group. Any other command refuses a node name that stands for different domains in different groups.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
@@ -34,115 +33,19 @@ _$NO\_COLOR_ is set.
 # INSPECTION COMMANDS
 
 *status* [--timeout=_SECONDS_]
-	Show whether every group member could be fenced now, on whichever host it runs. This is a dry run; see GetHealth in
-	*org.fencevirt1*(5) for its limits.
+	Show whether every group member could be fenced now, on whichever host it runs. The first line is the verdict; see THE STATUS.
 
-	```
-	Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
-	Accepting requests over serial, corosync.
-	Backend: cluster.
-
-	GROUP  GUEST  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
-	web    wbe3   not here  -           -            node3  -     -           no
-	web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
-	```
-
-	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
-	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
-	but not reloaded. It names a peer in maintenance as _out of service_. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
-	root does the verdict include the channels, the network and the trials of this host.
-
-	The _trials_ observe what a fence needs. The status starts the listeners and the service for callbacks, unless they
-	are running, and sends a harmless request through the serial, TCP and multicast listeners to the executor. It starts the services for
-	starts and saved images only if their last run has failed, or if they have not run since the boot or the last *systemctl daemon-reload*.
-	It starts the service for power devices only if its unit cannot be loaded, or its socket is not active.
-	*doctor* always starts them. *metrics*, and a host that answers the status of another, apply that rule to an idle listener too, so
-	their trials add nothing to the journal of an idle host. *host* and *explain* make no trials. A service that is masked,
-	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.
-	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
-	one whose port the firewall closes on the loopback interface.
-
-	A running member needs one of these to send a request: a channel, vsock, or _Sources=_ in its group. For a member
-	without a channel, the status follows the path from each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
-	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables.
-
-	If every path is certainly closed, that is a failure, unless _LocalGuestsOnly=no_ lets a connected host serve the member. If the status cannot tell, as when a firewall rule admits only some addresses, the first line says
-	_Ready, but_. A request that the host serves over that path, such as the monitor of the fence device, ends the warning for two hours. If one path
-	is open and another is blocked, the status warns, but the first line stays _Ready_.
-
-	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A wrong
-	name for a member is a failure: the full name of a member without a pair, a misspelled domain, an unknown UUID, a node in place of its domain,
-	or the domain of another node. It lasts until that requester fences a guest through this host, as in *test --real*, or
-	until _groups.d_ or a file in it changes. With other causes, except those of the next paragraph, the first line says _Ready, but_, until the
-	target or the requester is fenced, or the executor is reloaded or restarted. Those causes include a key that is in no group, and an unknown
-	domain on a host without groups. A denial that the groups intend, as for a physical node or any other unknown name, a failed query and a packet without a valid signature appear only in
-	*doctor*. A request that the agent gives up before the host has an answer is not shown; over multicast, that can take ten seconds.
-
-	If the running cluster has shown that a node is another domain than its pair says, the status fails, and prints the *add* that corrects all
-	such pairs. A stopped member that a new domain has replaced is removed first. Any other member that loses its node gets its own name as its
-	node, until the cluster shows the right one. These names come from the guests, so read the commands before you run them.
-
-	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
-	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or for a query after ten
-	minutes. Only signed requests count, from the member's port or MAC address, and not with the key of another group.
-
-	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
-	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
-	A host that is cut off speaks only for itself, and says so. One in maintenance prints two lines: since when and by whom, and which host to ask.
-	Each host asks all others during its examination, so the cost of a call grows with the square of their
-	number.
-
-	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
-	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_.
-
-	The status warns if _corosync.conf_ or _authkey_ has changed, but corosync has not loaded the new file. The first host that restarts corosync
-	would then use that file, and could lose the others. For example, the warning appears after you have edited _corosync.conf_ on kvm1, and ends
-	with *corosync-cfgtool -R*.
-
-	The status learns of a reload from corosync's messages in the journal, which has three consequences. There is no warning if the journal does not
-	reach back to the change; *connect* reloads corosync in that case, unless only a _keyfile:_ has changed. There is no warning for a setting that
-	corosync accepts but applies only at its next start, such as a port. And a false warning remains after the reload if you have turned corosync's
-	logging down, or have removed a setting that corosync reads only at its start. Restarting corosync on that host ends that warning.
-
-	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
-	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
-	_a rebooted guest may not come back_, as with a masked unit, a full _/run_, an inactive libvirt network or storage pool, a
-	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
-	Files on a file server are not examined for this, and networks and pools only by root.
-
-	While a fence waits, the cause of a failed one lasts, or a host is lost, the lines after the verdict say what to do: _This needs you_, with one command, or _No action
-	needed_. Each such fence follows, after _Blocked:_. The tables then leave out what another loss would do.
-
-	```
-	Not ready: kvm2: does not answer
-	This needs you: if you can log in to kvm2, repair the network between the hosts. Only if you cannot,
-	                switch it off by hand, or run:
-	    fence-virtctl host kvm2 power-off
-	```
-
-	A column that is empty in every row is left out.
-
-	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
-	_AllowAbsent=_ leaves to another host. Times are from this host's journal, and LAST FENCED also from the last 200 fences of each host that
-	answers. LAST ASKED requires a transport that
-	identifies the requesting domain.
-
-	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
-	another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
-	(_read-power_); or any loss needs a person (_needs-person_), which is a warning. For a host that is
-	_unresponsive_ already, the table says only what will happen without a person.
-
-	If a host of a corosync cluster does not answer, root's status listens to its corosync for about a second, to tell a closed port
-	from a stopped corosync. That needs a single link over UDP, with numeric addresses.
-
-	What does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
+	A host or backend that does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
 	to at most 60. A connected host gets three seconds more to report its own result.
 
+	On connected hosts, the status also checks that all hosts have the same groups and keys, the same configuration and key of corosync, and the same
+	values of _Nodes=_, _Default=_, _Never=_, _MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and the settings of _[Power]_.
+
 *doctor*
-	Look for every known reason why fencing would fail, and print its cause and cure. It starts idle services for its trials, and changes nothing else. It has the
-	problems of *status*, and adds what takes longer: the executor's check of the configuration, shared images, the names in
-	corosync.conf, the power devices, and the last hour's denied and refused requests. Apart from a disabled power device, it fails
-	only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what
+	Look for every known reason why fencing would fail, and print its cause and cure. *doctor* starts idle services for its trials, and changes nothing else. It reports the
+	problems of *status*, and adds the checks that take longer: the executor's check of the configuration, shared images, the names in
+	corosync.conf, the power devices, and the last hour's denied and refused requests. A disabled power device is a failure here, although
+	it is a warning in the status. Otherwise *doctor* fails only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what
 	follows _Ready, but_ in the status.
 
 	```
@@ -208,7 +111,7 @@ _$NO\_COLOR_ is set.
 	_rebooted (also unfinished)_. Equal attempts of one requester share the row of the newest, as in _unreachable (60 times since
 	03:12:19)_. A new row begins when a domain or host has changed its state, or after 20 minutes without an attempt.
 
-	A row says what has happened, and leaves out the advice if the record has _FENCE\_SUMMARY_; *status* has the cure that applies now. Lines are
+	A row says what has happened, and usually leaves out the record's advice, because *status* has the cure that applies now. Lines are
 	wrapped at 120 columns, or at the width of a narrower terminal. *--json* and *journalctl -t fence-virt* have each record with its
 	whole reason.
 
@@ -223,6 +126,84 @@ _$NO\_COLOR_ is set.
 	Print the status as OpenMetrics text, or atomically replace _FILE_ with it; see *fence-virt-metrics*(8). The default
 	timeout is 20 seconds.
 
+# THE STATUS
+
+*status* makes a dry run of a fence of every member, and examines what a fence needs on the host. Each problem that it finds is either a _failure_ or a
+_warning_, and is printed with its cause and its cure. *fence-virtctl-json*(5) lists all problems.
+
+## The three verdicts
+
+*Ready: 4 of 4 guests can be fenced*
+	As far as the host can tell, every member can be fenced now, could be fenced after a crash, and would come back from a reboot. The exit status is 0.
+
+*Ready, but* ...
+	No problem is a failure, but a warning says that a failover could still go wrong. The exit status is 0. The rest of the line says what would go wrong:
+
+	- _a stopped guest could not be fenced_, as with a shared boot disk on a single host;
+	- _a rebooted guest may not come back_, as with an inactive libvirt network, a missing disk, or a start that is held;
+	- or a problem that may defeat a request, such as a firewall that may block it, a group that does not allow _reboot_, or a guest's last fence that has failed.
+
+*Not ready:* ...
+	A member cannot be fenced, or another problem is a failure, such as an unresponsive host, a failed unit, or files that were changed
+	but not reloaded. The rest of the line names the failure to cure first. The exit status is 1.
+
+## In scripts and alerts
+
+- The exit status does not tell _Ready_ from _Ready, but_. Use _fully\_ready_ of *--json* for that.
+- Other warnings leave the verdict at _Ready_. Among them are a host that is _down_, a power device that does not work, a host whose loss would
+  need a person, a fence that is still waiting, and a member that has stayed off since its fence. Watch the problems too, as the alerts of *fence-virt-metrics*(8) do.
+- Run the status as root. For another user, the verdict leaves out this host's channels, network and trials, and libvirt's networks and pools.
+- All connected hosts print the same verdict, so ask any of them. But a host that is cut off speaks only for itself, and a host in maintenance says _Not ready_
+  while the others say _Ready_ and name it as _out of service_.
+- Each host asks all others during a call, so the cost of a call grows with the square of their number.
+- After a failed fence, the verdict can stay _Ready, but_ or _Not ready_ until a later fence succeeds; see _last-fence-failed_ in *fence-virtctl-json*(5).
+- With _Default=allow_, every domain is listed, and a domain that cannot be fenced is only a warning.
+- A dry run cannot foresee everything; see GetHealth in *org.fencevirt1*(5). Only *test --real* proves a fence.
+
+## The output
+
+```
+Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
+Accepting requests over serial, corosync.
+Backend: cluster.
+
+GROUP  GUEST  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
+web    wbe3   not here  -           -            node3  -     -           no
+web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
+```
+
+STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
+_AllowAbsent=_ leaves to another host. The times are from this host's journal; LAST FENCED also counts the last 200 fences of each host that
+answers. LAST ASKED requires a transport that identifies the requesting domain. A column that is empty in every row is left out.
+
+With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
+another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
+(_read-power_); or any loss needs a person (_needs-person_). For a host that is
+_unresponsive_ already, the table says only what will happen without a person.
+
+The problems follow the tables. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
+
+During an incident, the lines after the verdict say what to do: _This needs you_, with one command, or _No action needed_. An incident is a lost host,
+a fence that waits, or a failed fence whose cause lasts. Each such fence follows, after _Blocked:_. The tables then leave out what another loss would do.
+
+```
+Not ready: kvm2: does not answer
+This needs you: if you can log in to kvm2, repair the network between the hosts. Only if you cannot,
+                switch it off by hand, or run:
+    fence-virtctl host kvm2 power-off
+```
+
+## Trials
+
+A service that is idle may be unable to start. So the status makes _trials_: it starts the idle services that a fence needs, and sends a harmless request through
+the serial, TCP and multicast listeners. A trial leaves no audit record, counts towards no limit, and reaches no guest or power device.
+
+systemd logs each start. The status therefore relies on the last successful run of some services, and *metrics* does so for the listeners too, which keeps
+the journal of an idle host quiet. *doctor* starts all of them.
+
+A listener that this host cannot reach is only started, and gets no request. That applies to vsock and IPv6 multicast, to a listener with _BindToDevice=_ or _IPAddressDeny=_, and to
+a port that the firewall closes on the loopback interface.
+
 # GROUP AND KEY COMMANDS
 
 These commands reload the executor, and so fail while any file in _/etc/fence-virt_ is invalid. If a step fails or they are
@@ -236,12 +217,14 @@ Access: key:web may no longer fence web3.
 
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
-	channel. Prints the commands for the guests' cluster. For a group without channels, these name the active listener and
-	its address, so enable that first. Such a group gets a device with a map, which has UUIDs if multicast requests can reach
-	other hosts. If a member then gets a new UUID, the status warns until *add* has printed the new map. On a connected host,
+	channel. Then print the commands that create the fence device in the guests' cluster. On a connected host,
 	*add* and *remove* name the hosts that they have not changed.
 
-	The commands are those of pcs. For the others, repeat *add* with *--dry-run --json*, and see *next* in *fence-virtctl-json*(5):
+	For a group without channels, the printed commands name the active listener and its address, so enable that listener first. The device of such a group
+	has a _pcmk\_host\_map_. If multicast requests can reach other hosts, the map names the domains by UUID. When a member then gets a new UUID, the status
+	warns until *add* has printed the new map.
+
+	The printed commands are for pcs and this project's agent. For other commands, repeat *add* with *--dry-run --json*, and see *next* in *fence-virtctl-json*(5):
 
 	- For crmsh, take *next.crm*, or *next.without_map.crm* for a device with _node\_names=1_, and *next.crm_property*.
 	  *next.crm_update* updates a device that has a map.
@@ -252,20 +235,21 @@ Access: key:web may no longer fence web3.
 	once, which is the default since Pacemaker 3.0.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
-	differs. The argument is split at its last "=", so append "=" to a name that contains one.
+	differs. The argument is split at its last "=", so append "=" to a name that contains one. _pcmk\_host\_map_ has the opposite order, so *add* refuses a pair
+	that looks like _NODE_=_DOMAIN_, unless you give *--exact*.
 
 	A domain that runs without a virtio-serial controller gets its channel at its next power-off and start. For a transient
 	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
 
-	The command refuses if a key would lose access to a member, as when the first group ends _Default=allow_: keep the key
-	with *--key*, or accept the loss with *--exact-keys*. Without *--exact*, it also refuses a new group whose name
-	suggests that _GROUP_ was forgotten. It warns of a new group whose name resembles another's, and of a group in which only
+	*add* refuses if a key would lose access to a member. That happens with the first group of a host, which ends _Default=allow_. Keep the key
+	with *--key*, or accept the loss with *--exact-keys*. *add* also refuses a new group whose name
+	suggests that you have left out _GROUP_, unless you give *--exact*. It warns of a new group whose name resembles another's, and of a group in which only
 	some members have a channel.
 
 	On a host without peers and without _OnlyHost=yes_, a member that boots from shared storage cannot be fenced once it has
-	stopped. If any group has such a member, the command ends by asking whether another host can run it. Only the answer _no_
-	or _n_ acts, like *--only-host*. With *--json*, or unless standard input and output are a terminal, it warns instead.
-	*--dry-run* does neither.
+	stopped. If any group has such a member, the command ends by asking whether another host can run it. The answer _no_
+	or _n_ has the effect of *--only-host*, and any other answer changes nothing. With *--json*, or if standard input or output is not a terminal, the command warns instead of asking.
+	With *--dry-run*, it neither asks nor warns.
 
 *add* [_GROUP_] --only-host
 	Set _OnlyHost=yes_, and change nothing else. _GROUP_ must exist; the setting covers all groups.
@@ -347,8 +331,8 @@ Access: key:web may no longer fence web3.
 	host has a different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to
 	those that have none, provided that the former agree.
 
-	It deletes the file of *--only-host*: before a host gets the files of others, or else just before the hosts get their start
-	gates. If another file sets _OnlyHost=yes_, or that one has further settings, it refuses, and prints the command that removes the line.
+	A connected host cannot be the only host, so *connect* deletes the file that *--only-host* has written. If another file sets _OnlyHost=yes_, or that
+	file has further settings, *connect* refuses, and prints the command that removes the line.
 
 	Each *--remove* takes the host that follows it out of the cluster. Name all hosts that stay, or none. The host must be down, or
 	else have the same groups as the others and run no member. Its node and its power devices are removed from the other hosts. If
@@ -358,10 +342,11 @@ Access: key:web may no longer fence web3.
 	_power.conf_, and the keys that the other hosts have too. The host's start gate stays closed. If the host cannot be reached,
 	repeat the command once it can. A host that has never joined becomes a single host again, and keeps the guests' keys.
 
-	*connect* changes the nodes only in a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers
-	of votes. It then maintains _two_node_. While Pacemaker runs, it only adds nodes. It uses any other cluster as it is, copies the
-	cluster's files to a host that lacks them, and does the rest of a removal once the node is gone. If every host has the same
-	changed file or key, it makes corosync load that. It never overwrites a key of corosync.
+	*connect* edits the node list only in a _corosync.conf_ that it has written itself, and that has no second link, quorum device or numbers
+	of votes. In such a file it also maintains _two_node_. While Pacemaker runs on the hosts, *connect* only adds nodes.
+
+	In any other cluster, you edit the node list yourself. *connect* then copies the cluster's files to a host that lacks them, and *--remove* does the rest of a removal
+	once you have removed the node. If every host has the same changed _corosync.conf_ or key, *connect* makes corosync load it. *connect* never overwrites a key of corosync.
 
 	All hosts are checked before any is changed. Those that corosync does not connect yet must exchange datagrams on its port,
 	unless it has several links or does not use UDP. A host gets its start gate only once corosync has connected it. After a later
@@ -379,9 +364,13 @@ Access: key:web may no longer fence web3.
 	It uses this host's power devices for that host, in their order, also those without *--may-power-off*. It succeeds once the
 	host's guests count as off on the evidence of a device. The host stays off.
 
-	It refuses a host that is _up_. Without *--force*, it also refuses one that may be in service. That is so if its fence-virt does not answer, but it is
-	a member of corosync or, with AMQP, is connected to the broker or answers the probe outside a maintenance. It is also so if this host is in maintenance,
-	has lost corosync or the broker, or lacks a majority. See "By an operator" in *fenced-power*(8).
+	The command refuses a host that is _up_. Without *--force*, it also refuses in these cases, because the host may be in service:
+
+	- The host's fence-virt does not answer, but the host is a member of corosync.
+	- With AMQP, the host is connected to the broker, or it answers the probe and is not in maintenance.
+	- The host on which you type the command is in maintenance, has lost corosync or the broker, or lacks a majority.
+
+	See "By an operator" in *fenced-power*(8).
 
 *host* _NAME_ power-on
 	Switch a host on through its power devices. The command refuses until a confirmation that lasts only ten minutes has expired.
@@ -407,8 +396,8 @@ Access: key:web may no longer fence web3.
 	Withdraw the "down" state, whatever has set it.
 
 *host* _NAME_ forget
-	Drop a host that is no longer configured or only votes, and permanently treat its guests as off. Needed only if it was
-	not down when removed.
+	Drop a host that is no longer configured or is listed in _VotingOnly=_, and permanently treat its guests as off. You need this command only if the host was
+	not down when it was removed.
 
 *host* _NAME_ power [_OPTION_...] _AGENT_ _NAME=VALUE_...
 	Verify a power device of that host, which must be up, and save it on this host; see *fenced-power*(8). It replaces a
@@ -419,8 +408,8 @@ Access: key:web may no longer fence web3.
 	*--all-hosts* saves the device on every host but _NAME_, and also works with *--remove*.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
-	the host runs guests, unless *--force* is given. The host may be in maintenance, which its boot then ends. It then does not report its
-	guests, so check that it runs none, and give *--force*. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
+	the host runs guests, unless *--force* is given. A host in maintenance does not report its
+	guests, so check that it runs none, and give *--force*. Its boot then ends the maintenance. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
 	only to choose between two.
 
 *host* _NAME_ power --new-password [--all-hosts] [--dry-run] [_AGENT_]
@@ -509,15 +498,22 @@ in doubt.
 
 *import* _FILE_ [--apply] --swap
 	Replace fence_virtd. Without *--apply*, _FILE_ must have been imported, as *--compare* checks. The command restarts the executor, runs
-	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
-	start or the request does not come through, the command fails, restores what ran before, and says which daemon that is. The imported files
-	stay, and so does the new socket if fence_virtd cannot be started again. If this host cannot reach the listener, the command only starts it,
-	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, if it lets guests ask without a key,
-	if a serial listener has no usable _path_ and _channels.conf_ has no _BindDirectory=_, or if fence_virtd runs outside _fence_virtd.service_.
+	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If this host cannot reach the listener, the
+	command only starts it, and says so.
+
+	If the listener does not start or the request does not come through, the command fails, restores the daemon that ran before, and names it. The imported files
+	stay. If fence_virtd cannot be started again, the new socket stays too.
+
+	The swap is refused in these cases:
+
+	- _FILE_ has a URI that fence-virt cannot use, such as a remote one.
+	- _FILE_ lets guests ask without a key.
+	- A serial listener has no usable _path_, and _channels.conf_ has no _BindDirectory=_.
+	- fence_virtd runs outside _fence_virtd.service_.
 
 *import* _FILE_ --compare
-	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*
-	keeps a copy, or each file that *--apply* would write exists with those contents. After the swap,
+	Check that _FILE_ and its key have been imported. _FILE_ counts as imported if it equals the copy that *--apply* keeps in
+	_/var/lib/fence-virt-accepted/fence\_virt.conf_, or if each file that *--apply* would write exists with those contents. After the swap,
 	a start of _fence_virtd.service_ runs this for _/etc/fence_virt.conf_, and then restarts the executor in its place.
 
 *import* --verify
@@ -546,7 +542,7 @@ and members may always fence each other over a channel or vsock, without a key.
 
 0 on success, 1 on failure, 2 on a usage error.
 
-*status* fails unless it says _Ready_; *metrics* does not. *doctor* and *test* fail if a check fails; warnings do not count.
+*status* fails if the verdict is _Not ready_; *metrics* succeeds whatever the verdict. *doctor* and *test* fail if a check fails; warnings do not count.
 *explain* fails if the request is denied, or its target is not found.
 
 # FILES
