@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 project('fence-virt', 'c',
-        version: '0.8.0',
+        version: '0.9.0',
         license: 'LGPL-2.1-or-later',
         meson_version: '>= 0.63.3',
         default_options: ['warning_level=2', 'buildtype=debugoptimized',

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 namespace: fence_virt
 name: fencing
-version: 0.8.0 # noqa: galaxy[version-incorrect]
+version: 0.9.0 # noqa: galaxy[version-incorrect]
 readme: README.md
 authors: [fence-virt maintainers]
 description: Sets up fencing of virtual machines on libvirt hosts and in their guests

@@ -5,7 +5,7 @@
 %global hooks %{_sysconfdir}/libvirt/hooks
 
 Name:           fence-virt-host
-Version:        0.8.0
+Version:        0.9.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -197,6 +197,9 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Fri Jan 08 2027 fence-virt maintainers <maintainers@fence-virt.org> - 0.9.0-1
+- See NEWS.
+
 * Mon Jan 04 2027 fence-virt maintainers <maintainers@fence-virt.org> - 0.8.0-1
 - See NEWS.
 
