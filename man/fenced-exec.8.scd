@@ -57,8 +57,8 @@ A log message about a _local protocol version_ means that programs from two rele
 _restart-units_, or repeat an installation that was interrupted.
 
 A message about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
-and the status names the other host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
-with its services stopped; see "Upgrading" in _maintenance.md_. Otherwise upgrade this host.
+and the status names the other host. Hosts upgrade one by one from 0.8.0. If the other host is older, follow the steps for an older site in
+_NEWS_. Otherwise upgrade this host.
 
 # REPLAY PROTECTION
 
