@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 project('fence-virt', 'c',
-        version: '0.8.0',
+        version: '0.9.0',
         license: 'LGPL-2.1-or-later',
         meson_version: '>= 0.63.3',
         default_options: ['warning_level=2', 'buildtype=debugoptimized',
@@ -160,8 +160,8 @@ endif
 if want_host
         # In the layout of the source tree, which the links between these files assume.
         docdir = datadir / 'doc' / 'fence-virt-host'
-        install_data('HACKING.md', 'NEWS', 'README.md', install_dir: docdir)
-        install_subdir('docs', install_dir: docdir)
+        install_data('NEWS', 'README.md', install_dir: docdir)
+        install_subdir('docs', exclude_directories: 'internals', install_dir: docdir)
 endif
 subdir('man')
 subdir('tests')
