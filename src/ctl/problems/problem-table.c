@@ -496,13 +496,16 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
 
         /* Members. These are warnings for a domain that can be fenced now, or is in no group. */
         [PROBLEM_MEMBER_ABSENT] = { "member-absent", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
-                "correct Members=, or define the domain, or remove the member with fence-virtctl remove. If it runs on an independent host, add it again with --allow-absent" },
+                "correct Members=, or define the domain, or remove the member with fence-virtctl remove. If it does not exist yet, or runs on an independent host, add it again with --allow-absent" },
         [PROBLEM_MEMBER_ABSENT_MISSPELLED] = { "member-absent/misspelled", FAIL,
                 .cure = "if you meant {meant}, which is in no group, correct the name in {places}, then run " RELOAD_TEXT
                         ". The group can then fence that domain" },
         [PROBLEM_MEMBER_ABSENT_ELSEWHERE] = { "member-absent/elsewhere", WARN(NONE), "{subject} is not on this host. Did you mean {meant}?",
                 "AllowAbsent= permits that, but {meant} is here, and in no group",
                 "if {subject} is a guest of another host, nothing. Otherwise correct Members= and AllowAbsent=, then reload" },
+        [PROBLEM_MEMBER_ABSENT_UNCREATED] = { "member-absent/uncreated", WARN(NONE), "{subject} does not exist yet. Did you mean {meant}?",
+                "AllowAbsent= permits that, but {meant} exists, and is in no group",
+                "if you will create {subject} later, nothing. Otherwise correct Members= and AllowAbsent=, then reload" },
         [PROBLEM_MEMBER_ABSENT_TRANSIENT] = { "member-absent/transient", FAIL, "{subject} cannot be fenced: it has not been created again",
                 "it is transient, and its restart is held or was dropped", "see the warning about that restart" },
         [PROBLEM_MEMBER_ABSENT_QUOTED] = { "member-absent/quoted", FAIL, .cause = "the quotes in Members= make one name of several",
@@ -869,6 +872,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_FENCEABLE_GROUP] = { "fenceable/group", OK, "every member of group {subject} can be fenced ({count})" },
         [PROBLEM_FENCEABLE_HERE] = { "fenceable/here", OK, "every member of group {subject} on this host can be fenced ({count})" },
         [PROBLEM_FENCEABLE_ELSEWHERE] = { "fenceable/elsewhere", OK, "{subject} is left to another host" },
+        [PROBLEM_FENCEABLE_UNCREATED] = { "fenceable/uncreated", OK, "{subject} does not exist yet" },
         [PROBLEM_FENCEABLE_ALL] = { "fenceable/all", OK, "every domain can be fenced ({count})" },
         [PROBLEM_NOT_FENCEABLE] = { "not-fenceable", FAIL, "{subject} cannot be fenced", "{reason}" },
         [PROBLEM_NOT_FENCEABLE_NO_MEMBERS] = { "not-fenceable/no-members", FAIL, "the executor knows no member of group {subject}",

@@ -118,6 +118,11 @@ static int check_colon(Membership *m, const char *word) {
                 word, is_map ? colon + 1 : first, is_map ? first : colon + 1);
 }
 
+/* The keys of the command are not in the group yet. */
+static bool has_no_other_host(const Add *a) {
+        return a->m.domains.complete && group_file_is_local(&a->m.group) && !*a->keys;
+}
+
 static int check_presence(Add *a, const char *word) {
         Membership *m = &a->m;
         Suggestion closest = {};
@@ -129,13 +134,15 @@ static int check_presence(Add *a, const char *word) {
         if (!m->domains.complete || a->allow_absent ||
                 group_file_member(&m->group, identity_of_word(word))) {
                 if (m->domains.has_qemu)
-                        report_state(&m->t, word, "not on this host");
+                        report_state(&m->t, word, "%s",
+                                has_no_other_host(a) ? "does not exist yet" : "not on this host");
                 return 0;
         }
         for (size_t i = 0; i < m->domains.n; i++)
                 suggestion_consider(&closest, word, m->domains.list[i].name);
         return transaction_fail(&m->t,
-                "This host has no domain \"%s\". %s%s%s If it is on another host, connect the hosts first, or use --allow-absent",
+                "This host has no domain \"%s\". %s%s%s If it does not exist yet, use --allow-absent. "
+                "If it is on another host, connect the hosts first, or use --allow-absent",
                 word, *closest.name ? "Did you mean " : "See virsh list --all.", closest.name,
                 *closest.name ? "?" : "");
 }
@@ -176,7 +183,8 @@ static int add_member(Add *a, const char *word, const char *node) {
                 int r = membership_append(m, GROUP_ALLOW_ABSENT, written);
                 if (r < 0)
                         return r;
-                report_change(&m->t, subject, "may be on another host");
+                report_change(
+                        &m->t, subject, "may be %s", has_no_other_host(a) ? "absent" : "on another host");
         }
         const Domain *domain = a->allow_absent ? domains_find(&m->domains, word) : NULL;
         if (domain && virDomainIsActive(domain->handle) == 0)

@@ -62,5 +62,11 @@ const ConfWord *group_file_next_source(
 const ConfWord *group_file_key_source(const GroupFile *g, const char *key);
 const ConfWord *group_file_uuid_source(const GroupFile *g, const char *uuid);
 
+/* True if only the members may ask. Unless the hosts are connected, they can ask only their own host, so no other host takes part in
+ * the group, and a member that this host lacks does not exist yet. */
+static inline bool group_file_is_local(const GroupFile *g) {
+        return g->words[GROUP_SOURCES].n == 0;
+}
+
 /* True if Actions= allows off, but not reboot, which Pacemaker asks for by default. */
 bool group_file_has_only_off(const GroupFile *g);

@@ -29,13 +29,25 @@ static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
         return buffer;
 }
 
+static const char *describe_state(const HealthMember *member) {
+        if (member->is_uncreated)
+                return "not created";
+        return member->verdict.state == MEMBER_ABSENT ? "not here" : health_member_state(member);
+}
+
+static const char *describe_fenceable(const HealthMember *member) {
+        static const char *const answers[] = {
+                [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
+        };
+
+        if (member->is_uncreated)
+                return "not yet";
+        return health_member_is_elsewhere(member) ? "elsewhere" : answers[member->verdict.fenceable];
+}
+
 static Table make_members(const Health *h, const MemberHistory *history, bool is_incident) {
-        static const char
-                *const heading[] = { "GROUP", "GUEST", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
-                        "PROVEN", "FENCEABLE" },
-                       *const answers[] = {
-                               [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
-                       };
+        static const char *const heading[] = { "GROUP", "GUEST", "STATE", "LAST ASKED", "LAST FENCED",
+                "NODE", "HOST", "PROVEN", "FENCEABLE" };
         Table table = { .n_columns = ELEMENTSOF(heading) };
 
         table_add_row(&table, heading);
@@ -46,14 +58,11 @@ static Table make_members(const Health *h, const MemberHistory *history, bool is
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
                 table_add_row(&table,
-                        (const char *const[]){ or_null(member->group), member->name,
-                                member->verdict.state == MEMBER_ABSENT ? "not here"
-                                                                       : health_member_state(member),
+                        (const char *const[]){ or_null(member->group), member->name, describe_state(member),
                                 ago(is_incident ? 0 : history[i].asked_usec, asked),
                                 ago(fenced_usec, fenced), or_null(member->node), or_null(member->host),
                                 ago(is_incident ? 0 : history[i].proven_usec, proven),
-                                health_member_is_elsewhere(member) ? "elsewhere"
-                                                                   : answers[member->verdict.fenceable] });
+                                describe_fenceable(member) });
         }
         table_drop_empty_columns(&table);
         return table;

@@ -257,7 +257,10 @@ FINDS(a_member_is_absent, PROBLEM_MEMBER_ABSENT, FAILS, "web2 of group web canno
 FINDS(a_member_is_misspelt, PROBLEM_MEMBER_ABSENT_MISSPELLED, FAILS, "meant web3", refuse(web2, MEMBER_CAUSE_ABSENT); list_domains("web3"))
 FINDS(a_transient_member_awaits_its_start, PROBLEM_MEMBER_ABSENT_TRANSIENT, FAILS, "created again",
         hold_start(false)->held.is_transient = true; refuse(web2, MEMBER_CAUSE_ABSENT))
-FINDS(a_member_elsewhere_resembles_a_domain, PROBLEM_MEMBER_ABSENT_ELSEWHERE, WARNS, "mean web3", refuse(web2, MEMBER_CAUSE_ELSEWHERE); web2->nearest = "web3")
+FINDS(a_member_elsewhere_resembles_a_domain, PROBLEM_MEMBER_ABSENT_ELSEWHERE, WARNS, "mean web3",
+        write_group("web", "Members=web1 web2\nSources=key:default"); refuse(web2, MEMBER_CAUSE_ELSEWHERE); web2->nearest = "web3")
+FINDS(a_future_member_resembles_a_domain, PROBLEM_MEMBER_ABSENT_UNCREATED, WARNS, "web2 does not exist yet. Did you mean web3",
+        refuse(web2, MEMBER_CAUSE_ELSEWHERE); web2->nearest = "web3")
 FINDS_NOTHING(a_member_elsewhere_resembles_another, refuse(web2, MEMBER_CAUSE_ELSEWHERE); web2->nearest = "web1")
 FINDS(a_member_is_ambiguous, PROBLEM_MEMBER_AMBIGUOUS, FAILS, "UUID", refuse(web2, MEMBER_CAUSE_AMBIGUOUS))
 FINDS(a_member_is_protected, PROBLEM_MEMBER_DENIED, FAILS, "Never=", refuse(web2, MEMBER_CAUSE_DENIED))
@@ -493,6 +496,7 @@ FINDS(a_group_can_be_fenced, PROBLEM_FENCEABLE_GROUP, PASSES, "(2)", ask_doctor(
 FINDS(a_group_was_proven, PROBLEM_PROVEN, PASSES, "3 min ago", read_journal()[1].proven_usec = NOW - 180 * USEC_PER_SEC)
 
 /* test */
+FINDS(a_member_does_not_exist_yet, PROBLEM_FENCEABLE_UNCREATED, PASSES, "web1 does not exist yet", f->group = "web"; refuse(web1, MEMBER_CAUSE_ELSEWHERE))
 FINDS(a_member_can_be_fenced, PROBLEM_FENCEABLE, PASSES, "web1 is on", f->group = "web")
 FINDS(a_member_cannot_be_fenced, PROBLEM_NOT_FENCEABLE, FAILS, "no requester", f->group = "web"; lose_channel(web2))
 FINDS(no_member_runs_here, PROBLEM_NO_TARGET, FAILS, "start the member", test_really(REAL_TEST_NO_TARGET, TEST_UNRELATED, ""))

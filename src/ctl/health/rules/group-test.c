@@ -9,7 +9,9 @@ void judge_group_test(const char *group, const HealthMember *members, size_t n, 
         if (n == 0)
                 problem_add(out, PROBLEM_NOT_FENCEABLE_NO_MEMBERS, group);
         for (const HealthMember *member = members; member < members + n; member++)
-                if (health_member_is_elsewhere(member))
+                if (member->is_uncreated)
+                        problem_add(out, PROBLEM_FENCEABLE_UNCREATED, member->name);
+                else if (health_member_is_elsewhere(member))
                         problem_add(out, PROBLEM_FENCEABLE_ELSEWHERE, member->name);
                 else if (member->verdict.fenceable == HEALTH_YES)
                         problem_add(

@@ -104,7 +104,7 @@ static int compare_domains(const void *a, const void *b) {
 /* A domain counts once, however many groups it is in. */
 static char *count_guests(const Health *h) {
         _cleanup_free_ HealthMember *all = must(calloc(h->n_members + 1, sizeof(*all)));
-        size_t n_here = 0, n_fenceable = 0, n_elsewhere = 0,
+        size_t n_here = 0, n_fenceable = 0, n_elsewhere = 0, n_uncreated = 0,
                n_hosts = executor_count_hosts_up(&h->facts->executor);
 
         memcpy(all, h->members, h->n_members * sizeof(*all));
@@ -113,12 +113,16 @@ static char *count_guests(const Health *h) {
                 if (i > 0 && compare_domains(&all[i - 1], &all[i]) == 0)
                         continue;
                 n_elsewhere += health_member_is_elsewhere(&all[i]);
+                n_uncreated += all[i].is_uncreated;
                 n_here += !health_member_is_elsewhere(&all[i]);
                 n_fenceable += all[i].verdict.fenceable == HEALTH_YES;
         }
 
         _cleanup_free_ char *count = text_format(
                 "Ready: %zu of %zu %s can be fenced", n_fenceable, n_here, n_here == 1 ? "guest" : "guests");
+        if (n_uncreated > 0 && n_uncreated == n_elsewhere)
+                return text_format("%s; %zu more %s not exist yet", count, n_uncreated,
+                        n_uncreated == 1 ? "does" : "do");
         if (n_elsewhere > 0)
                 return text_format("%s here; %zu more %s not defined on this host", count, n_elsewhere,
                         n_elsewhere == 1 ? "is" : "are");

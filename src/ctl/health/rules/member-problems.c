@@ -48,7 +48,9 @@ static const struct {
 };
 
 char *member_describe_cause(const HealthMember *member) {
-        const char *reason = causes[member->verdict.cause].reason, *detail = member->verdict.detail;
+        const char *reason = member->is_uncreated ? "it does not exist yet, as AllowAbsent= permits"
+                                                  : causes[member->verdict.cause].reason;
+        const char *detail = member->verdict.detail;
         _cleanup_free_ char *text = text_format("%s%s%s", reason, *reason && *detail ? ": " : "", detail);
 
         if (*member->nearest)
@@ -215,8 +217,10 @@ void judge_members(const HostFacts *f, const HealthMember *members, Problems *ou
         check_only_host(f, members, out);
         for (const HealthMember *member = members; member < members + f->n_members; member++)
                 if (health_member_is_elsewhere(member) && *member->nearest)
-                        problem_add(out, PROBLEM_MEMBER_ABSENT_ELSEWHERE, member->name, "meant",
-                                member->nearest);
+                        problem_add(out,
+                                member->is_uncreated ? PROBLEM_MEMBER_ABSENT_UNCREATED
+                                                     : PROBLEM_MEMBER_ABSENT_ELSEWHERE,
+                                member->name, "meant", member->nearest);
         for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
                 for (MemberCause cause = 0; cause < _MEMBER_CAUSE_MAX; cause++)
                         if (causes[cause].problem != PROBLEM_UNKNOWN)

@@ -27,6 +27,12 @@ static const char *find_node(const HostFacts *f, const MemberFacts *member) {
         return group_file_node(file, (Identity){ .name = member->name, .uuid = member->uuid }) ?: "";
 }
 
+static bool is_uncreated(const HostFacts *f, const MemberFacts *member) {
+        const GroupFile *file = group_files_find(&f->configuration.groups, member->group);
+
+        return member->answer.cause == MEMBER_CAUSE_ELSEWHERE && file && group_file_is_local(file);
+}
+
 /* True if the worker would take a crash of the running member for a migration. A host with peers would ask them instead. */
 static bool would_count_as_migrated(const HostFacts *f, const MemberFacts *member) {
         const DomainFacts *domain = &member->domain;
@@ -71,6 +77,7 @@ static HealthMember judge_member(
                 .verdict = derive_verdict(f, facts, lacks_requester),
                 .nearest = find_nearest(f, facts),
                 .is_mute = member_is_mute(f, facts, with_peers),
+                .is_uncreated = is_uncreated(f, facts),
                 .facts = facts,
         };
 

@@ -14,6 +14,7 @@ typedef struct HealthMember { /* NOLINT(clang-analyzer-optin.performance.Padding
         const char *nearest; /* for an absent member: the most similar name of a domain, or "" */
         char *reason; /* the verdict's cause, as a sentence */
         bool is_mute; /* it runs, but without a connected channel or another way for its host to identify it */
+        bool is_uncreated; /* health_member_is_elsewhere(), but no other host takes part in its group */
         const MemberFacts *facts;
 } HealthMember;
 
