@@ -80,6 +80,13 @@ nodes_up() {
         relay_agent 2
 }
 
+# The steps of the quick start on the hosts, without the power devices.
+quick_start_hosts_up() {
+        follow several-hosts.md 'Quick start: two hosts'
+        follow several-hosts.md 'Connecting the hosts'
+        follow several-hosts.md 'Creating the group on every host'
+}
+
 # The steps of the quick start in the guests.
 quick_start_nodes_up() {
         local line
@@ -88,7 +95,7 @@ quick_start_nodes_up() {
         check "add prints: $line" grep -xF "  $line" "$scratch/printed"
         check "node1# $line" host node1 sh -c "$line"
         check "add prints the property" grep -xF "  $(typed_command several-hosts.md '^pcs property')" "$scratch/printed"
-        follow several-hosts.md 'Quick start: two hosts' 2
+        follow several-hosts.md 'Keeping Pacemaker trying'
         wait_until 60 device_is node1 fence-web Started || die "the fence device does not start: $(host node1 crm_mon -1)"
         service_up
 }

@@ -35,7 +35,7 @@ stages = {
         'interop': {'groups': 'unit interop lab guest networks hosts', 'needs': ['programs']},
         'guest': {'groups': 'unit lab guest networks hosts operator doctor', 'needs': ['programs']},
         'operator': {'groups': 'unit lab guest networks hosts operator doctor ansible', 'needs': ['programs']},
-        'admin': {'groups': 'unit lab guest networks hosts operator resources doctor bmc package ansible cockpit',
+        'admin': {'groups': 'unit lab guest networks hosts operator resources doctor bmc package ansible cockpit bench',
                 'needs': ['programs', 'packages']},
         'cluster': {'groups': 'unit lab networks hosts operator resources doctor bmc repository', 'needs': ['programs']},
         'lab': {'groups': 'unit lab guest hosts tpm doctor ansible', 'needs': ['programs']},
