@@ -173,7 +173,8 @@ web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
 ```
 
 STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
-_AllowAbsent=_ leaves to another host. The times are from this host's journal; LAST FENCED also counts the last 200 fences of each host that
+_AllowAbsent=_ leaves to another host. If no other host takes part in its group, such a member is _not created_, and FENCEABLE is _not yet_.
+The times are from this host's journal; LAST FENCED also counts the last 200 fences of each host that
 answers. LAST ASKED requires a transport that identifies the requesting domain. A column that is empty in every row is left out.
 
 With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
