@@ -70,7 +70,7 @@ Sources=key:web
 	The case of node names is ignored, except for a member that has no pair and is listed by UUID or label.
 
 *AllowAbsent=*
-	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem
+	Members, written as in _Members=_, that may not exist yet, or may be on another host that is not connected to this one. It is then no problem
 	for the status that this host lacks them. While such a member is defined here but stopped, it may be an old copy; see "Copies on
 	independent hosts" in *fence-virt*(7). Grants nothing, and applies only
 	to _Backend=libvirt_, since the other backends see every domain.

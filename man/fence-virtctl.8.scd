@@ -303,7 +303,7 @@ Access: key:web may no longer fence web3.
 	*add*: remove the members, or the keys, that are not named. Other _Sources=_ stay.
 
 *--allow-absent*
-	*add*: accept domains that this host does not have, and list all named ones in _AllowAbsent=_. Not needed with peers or
+	*add*: accept domains that do not exist yet or are on an independent host, and list all named ones in _AllowAbsent=_. Not needed with peers or
 	a remote backend.
 
 *--only-host*

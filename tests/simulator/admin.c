@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The operators. They also work on hosts that are down, cut off or in maintenance, but keep to "Rules that keep the data safe" in docs/planning.md. */
+/* The operators. They also work on hosts that are down, cut off or in maintenance, but keep to
+ * "Rules that keep the data safe" in docs/before-production.md. */
 
 #include "basic/text-file.h"
 #include "world.h"
