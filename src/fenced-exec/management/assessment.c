@@ -296,6 +296,10 @@ Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         a.state = state_of(&lookup, &run);
         a.now = a.if_crashed =
                 runs_elsewhere(&lookup, &run, &a) ? ANSWER_NO : judge(&lookup, hosts, &run, &a);
+        if (a.now == ANSWER_UNKNOWN && a.cause == MEMBER_CAUSE_SHARED_STORAGE &&
+                !s->parts[run.index].knows_shared)
+                (void) because(
+                        &a, a.now, MEMBER_CAUSE_STATE_UNKNOWN, "", "its disks were not examined in time");
         if (a.cause == MEMBER_CAUSE_UNGATED || a.cause == MEMBER_CAUSE_RUNS_ELSEWHERE)
                 a.state = MEMBER_UNKNOWN;
         if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)

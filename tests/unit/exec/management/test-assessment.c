@@ -208,6 +208,35 @@ Test(assessment, the_guest_of_a_host_that_returns_during_the_survey_is_not_absen
         fixture_stop(&t);
 }
 
+/* The status would advise OnlyHost= for shared disks. */
+Test(assessment, disks_that_were_not_examined_are_not_called_shared) {
+        ClusterFixture t;
+        bool ambiguous;
+
+        start(&t);
+        Survey *s = survey(&t), alone = *s;
+        const SurveyDomain *spare = survey_find(&s->parts[0], "spare", &ambiguous);
+        SurveyDomain *d = &s->parts[0].domains[spare - s->parts[0].domains];
+
+        /* A single host whose survey has ended before the turn of this member. */
+        Dispatcher without_peers = *s->dispatcher;
+        without_peers.inventory.backends = NULL;
+        alone.dispatcher = &without_peers;
+        alone.n = 1;
+        free(TAKE(d->probe, NULL));
+        Assessment a = assess(&alone, NULL, "spare");
+        cr_expect_eq(a.now, ANSWER_UNKNOWN);
+        cr_expect_eq(a.cause, MEMBER_CAUSE_STATE_UNKNOWN);
+        cr_expect_str_eq(a.detail, "its disks were not examined in time");
+
+        alone.parts[0].knows_shared = d->is_shared = true;
+        a = assess(&alone, NULL, "spare");
+        cr_expect_eq(a.now, ANSWER_NO);
+        cr_expect_eq(a.cause, MEMBER_CAUSE_SHARED_STORAGE);
+        survey_free(s);
+        fixture_stop(&t);
+}
+
 Test(assessment, two_running_domains_of_one_name_are_ambiguous) {
         static const Row row = { duplicate_name, "web2", "on", "", ANSWER_NO, ANSWER_NO, "ambiguous" };
 
