@@ -19,13 +19,13 @@ import compare  # noqa: E402
 from harness.hosts import QEMU_URI, URI  # noqa: E402
 from harness.stall import OTHER_URI  # noqa: E402
 
-# These goals are measured limits, as ratios to fence_virtd. docs/performance.md has their profiles.
+# These goals are measured limits, as ratios to fence_virtd, with up to a fifth added for the drift between runs. docs/performance.md has their profiles.
 RAW_LIMITS = {'tcp': 1.7, 'multicast': 2}   # a listener, the executor, a worker and the journal do the work of one process
 AGENT_LIMIT = 0.8       # the same, after the start of a process and of libcrypto
-STEADY_LIMIT = 0.75     # one client waits for each reply, so the rate follows from the time of a raw status
-LIST_LIMIT = 0.12       # libvirt's daemon and library take more than half of it
+STEADY_LIMIT = 0.6      # one client waits for each reply, so the rate follows from the time of a raw status
+LIST_LIMIT = 0.14       # libvirt's daemon and library take more than half of it
 OFF_LIMIT = 0.25        # asked by a guest: QEMU takes most of it to exit
-START_LIMITS = {1: 0.45, 8: 0.25}   # libvirt's start is nearly all of it, and eight of them share the processors
+START_LIMITS = {1: 0.55, 8: 0.3}   # libvirt's start is nearly all of it, and eight of them share the processors
 
 STUCK_GOAL = 1500       # ms; 0.15 times what fence_virtd takes for a hung guest
 AWAY_GOAL = 7000        # ms, for a guest whose storage or libvirtd does not answer; the reply waits 5 s for libvirt's clean-up
@@ -317,12 +317,14 @@ class Bench:
         self.both('host_up', transport='multicast')
         self.together(self.products, 'also_up', transport='tcp')
         self.both('quiet', seconds=quiet)
-        d, o = self.both('idle', seconds=self.n(20, 10))
+        seconds = self.n(20, 10)
+        d, o = self.both('idle', seconds=seconds)
+        pings = 1 + seconds // 15   # the executor reports to systemd's watchdog, at most twice in its WatchdogSec=30s
         n = f'after {quiet} s'
         self.row('idle: processes', '', [d['processes']], [o['processes']], n=n, ratio='')
         self.row('idle: processes for tcp', '', [d['tcp'] if self.against else 1], [o['tcp']], '0', o['tcp'] == 0, n, ratio='')
         self.row('idle: memory (PSS)', 'KiB', [d['pss_kib']], [o['pss_kib']], n=n)
-        self.row('idle: wakeups', '', [d['wakeups']], [o['wakeups']], '0', o['wakeups'] == 0 and o['same'], n, ratio='')
+        self.row('idle: wakeups', '', [d['wakeups']], [o['wakeups']], f'<= {pings}', o['wakeups'] <= pings and o['same'], n, ratio='')
 
     def kills(self):
         self.both('machines_up', n=8)

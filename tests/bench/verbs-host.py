@@ -129,8 +129,10 @@ STATUS = Row('status')
 COCKPIT = [Row('Cockpit: a refresh', ('status --json',)),
            Row('Cockpit: a refresh with the history', ('status --json', '!history --json --all-hosts --', 'history --json --'), 1),
            Row('Cockpit: a refresh with the history', ('status --json', 'history --json --all-hosts --'), 3)]
-EXAMINATIONS = [STATUS, Row('metrics'), Row('doctor'), Row('test web'), Row('explain web1 off web2')]
-READS = [*EXAMINATIONS, *COCKPIT, Row('verdict'), Row('history'), Row('history web1'), Row('history --all-hosts', hosts=3), Row('check'),
+# With the other inputs, a status takes nearly as long as it waits by default.
+SLOW_STATUS = Row('status', ('status --timeout=30',))
+EXAMINATIONS = [Row('metrics'), Row('doctor'), Row('test web'), Row('explain web1 off web2')]
+READS = [STATUS, *EXAMINATIONS, *COCKPIT, Row('verdict'), Row('history'), Row('history web1'), Row('history --all-hosts', hosts=3), Row('check'),
          Row('key list'), Row('gate'), Row('host', hosts=3), Row('host --json', hosts=3), Row('import', ('import /run/fence_virt.conf',)),
          Row('reattach'), Row('help')]
 # In this order, a round leaves the site as it was.
@@ -139,7 +141,8 @@ CHANGES = [Row('add web spare', hosts=1), Row('remove web spare', hosts=1),
            Row('key new bench'), Row('key rotate bench'), Row('key rotate bench --finish --force'), Row('key remove bench --force'),
            Row('pause 1h', hosts=3), Row('pause --end', hosts=3), Row('connect, again', ('connect kvm1 kvm2 kvm3',), 3)]
 MAINTENANCE = [Row('maintenance'), Row('maintenance --end')]
-SELECTIONS = {'verbs': (READS, CHANGES), 'status': ([STATUS], []), 'inputs': (EXAMINATIONS, []), 'maintenance': ([], MAINTENANCE)}
+SELECTIONS = {'verbs': (READS, CHANGES), 'status': ([STATUS], []), 'inputs': ([SLOW_STATUS, *EXAMINATIONS], []),
+              'maintenance': ([], MAINTENANCE)}
 
 
 class Result(NamedTuple):

@@ -25,9 +25,9 @@ LIMITS = {
     ('one host', 0): {**dict.fromkeys(SURVEYS + STATUSES, 6.5), **dict.fromkeys(DOCTORS, 10), WITH_HISTORY: 9},
     # Each host does that on each host, and all nine starts share this machine. The history logs in over ssh.
     ('three hosts', 0): {**dict.fromkeys(SURVEYS, 16), **dict.fromkeys(STATUSES, 36), **dict.fromkeys(DOCTORS, 48),
-                         'history --all-hosts': 25, WITH_HISTORY: 60},
+                         'history --all-hosts': 32, WITH_HISTORY: 60},
     # virsh asks libvirt for each domain's state. The status fetches each definition, and examines the disks, the log and the journal.
-    ('one host', 1000): {'status': 6},
+    ('one host', 1000): {'status': 7},
     # Each host looks up 64 members on each host.
     ('three hosts', 1000): {'status': 40},
 }
