@@ -3,7 +3,7 @@
 
 /* Resource limits and timeouts for unauthenticated clients. Tests use smaller limits to run faster. */
 
-#include "basic/base.h"
+#include "basic/wait.h"
 
 enum {
         SOCKETS_MAX = 16, /* passed by systemd */
@@ -51,7 +51,3 @@ typedef struct ListenerLimits {
                 .consumed_poll_usec = 10 * USEC_PER_MSEC, \
                 .report_usec = 10 * USEC_PER_SEC,         \
         })
-
-static inline uint64_t earlier(uint64_t a_usec, uint64_t b_usec) {
-        return a_usec < b_usec ? a_usec : b_usec;
-}

@@ -30,10 +30,6 @@ typedef struct Operation {
         Device device;
 } Operation;
 
-static uint64_t earlier(uint64_t a, uint64_t b) {
-        return a < b ? a : b;
-}
-
 static bool is_test(const Operation *o) {
         return o->call->job.kind == POWER_JOB_TEST;
 }
