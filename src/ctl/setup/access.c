@@ -136,13 +136,6 @@ typedef struct Rights {
         uint8_t at[_MOMENT_MAX];
 } Rights;
 
-static bool have_common_group(size_t n_groups, const PolicyGroupSet *a, const PolicyGroupSet *b) {
-        for (size_t i = 0; 64 * i < n_groups; i++)
-                if (a->bits[i] & b->bits[i])
-                        return true;
-        return false;
-}
-
 /* groups: those of each target. Most are in none of the requester's, so the policy is not asked about them. */
 static void ask_policy(const Access *a, const Policy *policy, Moment when, const PolicyGroupSet *groups,
         const Party *requester, Rights *rights) {
@@ -152,7 +145,7 @@ static void ask_policy(const Access *a, const Policy *policy, Moment when, const
         for (size_t i = 0; i < ELEMENTSOF(actions); i++)
                 policy_scope(policy, &requester->as[when], actions[i], &scopes[i]);
         for (size_t k = 0; k < a->n_targets; k++) {
-                if (n_groups > 0 && !have_common_group(n_groups, &scopes->sources, &groups[k]))
+                if (n_groups > 0 && !policy_groups_overlap(policy, &scopes->sources, &groups[k]))
                         continue;
                 const PolicyDomain target = domain_of(&a->parties[k]);
 

@@ -34,16 +34,13 @@ NodeNames node_names_of(const Policy *policy, const PolicyDomain *domain) {
 }
 
 bool node_names_narrow(NodeNames *names, const PolicyDomain *domain) {
-        PolicyGroupSet common = policy_groups_of(names->policy, domain);
-        uint64_t any = 0;
+        const PolicyGroupSet groups = policy_groups_of(names->policy, domain);
 
-        for (size_t i = 0; i < ELEMENTSOF(common.bits); i++) {
-                common.bits[i] &= names->groups.bits[i];
-                any |= common.bits[i];
-        }
-        if (any)
-                names->groups = common;
-        return any;
+        if (!policy_groups_overlap(names->policy, &names->groups, &groups))
+                return false;
+        for (size_t i = 0; i < ELEMENTSOF(groups.bits); i++)
+                names->groups.bits[i] &= groups.bits[i];
+        return true;
 }
 
 static bool counts(const NodeNames *names, const PolicyEntry *e) {

@@ -258,6 +258,13 @@ bool policy_next_never(const Policy *p, const bool *matched, size_t *i, const ch
         return false;
 }
 
+bool policy_groups_overlap(const Policy *p, const PolicyGroupSet *a, const PolicyGroupSet *b) {
+        for (size_t i = 0; 64 * i < p->n_groups; i++)
+                if (a->bits[i] & b->bits[i])
+                        return true;
+        return false;
+}
+
 PolicyGroupSet policy_groups_of(const Policy *p, const PolicyDomain *domain) {
         PolicyGroupSet groups = {};
 

@@ -149,6 +149,8 @@ static inline void policy_group_set_add(PolicyGroupSet *set, size_t group) {
         set->bits[group / 64] |= UINT64_C(1) << group % 64;
 }
 
+bool policy_groups_overlap(const Policy *p, const PolicyGroupSet *a, const PolicyGroupSet *b);
+
 /* The groups of a domain, and an iterator over their names. Start with *i = 0; returns false at the end. */
 PolicyGroupSet policy_groups_of(const Policy *p, const PolicyDomain *domain);
 bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i, const char **ret_group);
