@@ -110,7 +110,7 @@ static bool has_image(const Images *images, const MemberFacts *member, const cha
 static bool is_local_file(const Mounts *mounts, const char *path) {
         ResolvedPath resolved;
 
-        return path_resolve("/proc/1/root", mounts, path, WALK_UNTIL_REMOTE, &resolved) >= 0 &&
+        return path_resolve(HOST_ROOT, mounts, path, WALK_UNTIL_REMOTE, &resolved) >= 0 &&
                resolved.type == S_IFREG;
 }
 

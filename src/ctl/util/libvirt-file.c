@@ -24,3 +24,11 @@ static xmlDocPtr read_pool(const char *directory, const char *name, const void *
 bool libvirt_file_find_volume(const xmlNode *source, PoolVolume *ret) {
         return pool_find_volume(source, read_pool, NULL, ret);
 }
+
+const xmlNode *libvirt_file_next_device(const xmlNode *domain, const char *name, const xmlNode *previous) {
+        const xmlNode *node = previous ? previous->next : xml_child(xml_child(domain, "devices"), name);
+
+        while (node && !xml_is_element(node, name))
+                node = node->next;
+        return node;
+}

@@ -57,11 +57,10 @@ static GuestInterface read_interface(Gathering *g, const xmlNode *node) {
 }
 
 static void read_interfaces(Gathering *g, xmlDocPtr live, DomainFacts *domain) {
-        const xmlNode *devices = xml_child(libvirt_file_domain(live), "devices");
+        const xmlNode *root = libvirt_file_domain(live);
 
-        for (const xmlNode *node = devices ? devices->children : NULL; node; node = node->next)
-                if (xml_is_element(node, "interface"))
-                        APPEND(domain->interfaces, domain->n_interfaces, read_interface(g, node));
+        for (const xmlNode *node = NULL; (node = libvirt_file_next_device(root, "interface", node));)
+                APPEND(domain->interfaces, domain->n_interfaces, read_interface(g, node));
         gathering_keep(g, domain->interfaces);
 }
 

@@ -8,8 +8,6 @@
 
 #include <sys/stat.h>
 
-/* The sandbox of a service that examines this host has its own /home, /tmp, /dev and network interfaces. */
-#define HOST_ROOT  "/proc/1/root"
 #define INTERFACES "/sys/class/net/"
 
 typedef struct Search {
@@ -18,15 +16,6 @@ typedef struct Search {
         const xmlNode *definition, *live; /* their <domain>. live may be NULL */
         StartObstacles *found;
 } Search;
-
-/* The child of <devices> with this name that follows `previous`, or the first. XPath would take most of the time of a large status. */
-static const xmlNode *next_device(const xmlNode *domain, const char *name, const xmlNode *previous) {
-        const xmlNode *node = previous ? previous->next : xml_child(xml_child(domain, "devices"), name);
-
-        while (node && !xml_is_element(node, name))
-                node = node->next;
-        return node;
-}
 
 static bool host_lacks(const char *directory, const char *name) {
         _cleanup_free_ char *path = text_format(HOST_ROOT "%s%s", directory, name);
@@ -69,7 +58,8 @@ static char *find_source_path(const xmlNode *source) {
 
 /* Usually only the live definition lists them. */
 static void check_backing_files(const Search *s, const char *image) {
-        for (const xmlNode *disk = NULL; (disk = next_device(s->live ?: s->definition, "disk", disk));) {
+        for (const xmlNode *disk = NULL;
+                (disk = libvirt_file_next_device(s->live ?: s->definition, "disk", disk));) {
                 const xmlNode *chain = xml_child(disk, "backingStore");
 
                 if (!xml_child(chain, "source") || !xml_is(xml_child(disk, "source"), "file", image))
@@ -134,7 +124,7 @@ static void check_bridge(const Search *s, const xmlNode *interface) {
 
 static void check_devices(
         const Search *s, const char *name, void (*check)(const Search *s, const xmlNode *device)) {
-        for (const xmlNode *device = NULL; (device = next_device(s->definition, name, device));)
+        for (const xmlNode *device = NULL; (device = libvirt_file_next_device(s->definition, name, device));)
                 check(s, device);
 }
 
@@ -179,8 +169,8 @@ static bool is_inactive(ResourceKind kind, const char *name) {
 
 static InactiveResource find_inactive(const Search *s) {
         for (ResourceKind kind = RESOURCE_NONE + 1; kind < _RESOURCE_KIND_MAX; kind++)
-                for (const xmlNode *device = NULL;
-                        (device = next_device(s->definition, resources[kind].device, device));) {
+                for (const xmlNode *device = NULL; (device = libvirt_file_next_device(s->definition,
+                                                            resources[kind].device, device));) {
                         const char *name = xml_get(xml_child(device, "source"), resources[kind].attribute);
 
                         if (xml_is(device, "type", resources[kind].type) && !is_optional(device) &&
