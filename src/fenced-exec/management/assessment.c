@@ -7,13 +7,20 @@
 
 #include <stdio.h>
 
+/* Why POWER_NOT_HERE was assumed for a stopped domain. */
+typedef enum Guess {
+        GUESS_NONE = 0,
+        GUESS_UNEXAMINED, /* its disks are unknown */
+        GUESS_STOPPED_LONG_AGO, /* it counts as off only just after its stop, whose time is unknown */
+} Guess;
+
 /* The lookup of one target, as far as the survey tells. */
 typedef struct TargetLookup {
         const Survey *survey;
         const char *target;
         const SurveyDomain *domains[BACKENDS_MAX]; /* NULL where it is not listed */
         Lookup lookups[BACKENDS_MAX];
-        bool is_guess[BACKENDS_MAX]; /* POWER_NOT_HERE was assumed, because its disks are unknown */
+        Guess guesses[BACKENDS_MAX];
 } TargetLookup;
 
 /* What a lookup would report once the domain has stopped. */
@@ -36,7 +43,12 @@ static void set_stopped(TargetLookup *lookup, size_t i, bool just_now) {
 
         lookup->lookups[i].power = is_off ? POWER_OFF : POWER_NOT_HERE;
         lookup->lookups[i].migration = false;
-        lookup->is_guess[i] = !is_off && (!part->knows_shared || is_off_at_first);
+        if (is_off)
+                lookup->guesses[i] = GUESS_NONE;
+        else if (!part->knows_shared)
+                lookup->guesses[i] = GUESS_UNEXAMINED;
+        else
+                lookup->guesses[i] = is_off_at_first ? GUESS_STOPPED_LONG_AGO : GUESS_NONE;
 }
 
 static void apply_probe(Lookup *found, const WorkerEvent *probe) {
@@ -56,7 +68,7 @@ static void look_up(TargetLookup *lookup, size_t i) {
         Lookup *found = &lookup->lookups[i];
 
         lookup->domains[i] = d;
-        lookup->is_guess[i] = false;
+        lookup->guesses[i] = GUESS_NONE;
         *found = (Lookup){ .kind = survey_state(part) < SURVEY_DOWN ? LOOKUP_UNREACHABLE
                                    : ambiguous                      ? LOOKUP_AMBIGUOUS
                                    : d                              ? LOOKUP_FOUND
@@ -89,7 +101,7 @@ static bool fails_by_guess(const TargetLookup *lookup) {
         bool guessed = false;
 
         for (size_t i = 0; i < lookup->survey->n; i++)
-                if (lookup->is_guess[i]) {
+                if (lookup->guesses[i] != GUESS_NONE) {
                         local.lookups[i].power = POWER_OFF;
                         guessed = true;
                 }
@@ -193,7 +205,12 @@ static Answer judge(const TargetLookup *lookup, const Hosts *hosts, const DryRun
         if (prediction_is_success(run->prediction))
                 return judge_execution(lookup, hosts, run, a);
         Answer answer = judge_failure(lookup, run, a);
-        return fails_by_guess(lookup) ? ANSWER_UNKNOWN : answer;
+        if (!fails_by_guess(lookup))
+                return answer;
+        if (a->cause == MEMBER_CAUSE_SHARED_STORAGE && lookup->guesses[run->index] == GUESS_UNEXAMINED)
+                return because(a, ANSWER_UNKNOWN, MEMBER_CAUSE_STATE_UNKNOWN, "",
+                        "its disks were not examined in time");
+        return ANSWER_UNKNOWN;
 }
 
 /* The instance on backend i has ended by itself. */
@@ -208,7 +225,7 @@ static Answer judge_crash(TargetLookup *lookup, const Hosts *hosts, size_t i, As
         if (!transient || run.prediction != PREDICT_NOT_FOUND)
                 return judge(lookup, hosts, &run, a);
         set_stopped(lookup, i, true); /* as if it had been made persistent */
-        bool is_shared = lookup->lookups[i].power == POWER_NOT_HERE && !lookup->is_guess[i];
+        bool is_shared = lookup->lookups[i].power == POWER_NOT_HERE && lookup->guesses[i] == GUESS_NONE;
         return because(a, ANSWER_NO, MEMBER_CAUSE_TRANSIENT, "",
                 is_shared ? "another host may reach its disks as well" : "");
 }
@@ -296,10 +313,6 @@ Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         a.state = state_of(&lookup, &run);
         a.now = a.if_crashed =
                 runs_elsewhere(&lookup, &run, &a) ? ANSWER_NO : judge(&lookup, hosts, &run, &a);
-        if (a.now == ANSWER_UNKNOWN && a.cause == MEMBER_CAUSE_SHARED_STORAGE &&
-                !s->parts[run.index].knows_shared)
-                (void) because(
-                        &a, a.now, MEMBER_CAUSE_STATE_UNKNOWN, "", "its disks were not examined in time");
         if (a.cause == MEMBER_CAUSE_UNGATED || a.cause == MEMBER_CAUSE_RUNS_ELSEWHERE)
                 a.state = MEMBER_UNKNOWN;
         if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)
