@@ -309,8 +309,7 @@ static void set_remedy(Peer *p, const HostState *h) {
                         word);
         else if (power_bmc_reports_on(h, now))
                 set_silence(p, "has-power",
-                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts. If you cannot log in there, run: fence-virtctl host %s power-off",
-                        word);
+                        "Its BMC says \"on\", so it is cut off or hangs. For how to switch it off if you cannot log in there, run on another host: fence-virtctl");
         else if (!h->configured)
                 set_silence(p, "unlisted",
                         "If it will run no guests again, run: fence-virtctl host %s forget", word);
