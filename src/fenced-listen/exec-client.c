@@ -139,6 +139,7 @@ struct ExecCall {
         ExecConnection *connection;
         TAILQ_ENTRY(ExecCall) calls;
         const ExecMethod *method;
+        uint64_t created_usec; /* CLOCK_MONOTONIC */
         sd_bus_message *unsent; /* until the connection is ready */
         sd_bus_slot *slot;
         ExecHandler handler; /* NULL: the answer is ignored */
@@ -223,9 +224,15 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) 
         return 1;
 }
 
+/* The wait for the connection counts too. An agent on a channel may have given up meanwhile, without a sign that we could see. */
 static int call_send(ExecCall *call, sd_bus_message *m) {
-        return sd_bus_call_async(
-                call->connection->bus, &call->slot, m, on_reply, call, call->method->timeout_usec);
+        uint64_t timeout = call->method->timeout_usec, waited = now_monotonic() - call->created_usec;
+
+        if (waited >= timeout)
+                return -ETIMEDOUT;
+        if (timeout != UINT64_MAX)
+                timeout -= waited;
+        return sd_bus_call_async(call->connection->bus, &call->slot, m, on_reply, call, timeout);
 }
 
 static ExecCall *first_unsent(ExecConnection *connection) {
@@ -336,9 +343,11 @@ static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, 
 
         if (!call)
                 return -ENOMEM;
-        *call = (ExecCall){
-                .connection = c->current, .method = method, .handler = handler, .userdata = userdata
-        };
+        *call = (ExecCall){ .connection = c->current,
+                .method = method,
+                .created_usec = now_monotonic(),
+                .handler = handler,
+                .userdata = userdata };
         TAILQ_INSERT_TAIL(&c->current->calls, call, calls);
         c->n_calls++;
         c->n_reports += method == &method_report;
