@@ -20,6 +20,7 @@ identical on all hosts. If the executor logs a node that is not in _Hosts=_, sea
 fence-virt-amqp_ for that number: the host's name is missing from the list, or spelled differently.
 
 While the broker is down, only guests on the same host can be fenced; fenced-amqp reconnects within seconds of its return.
+systemd restarts a relay that hangs for 90 seconds.
 A host that shuts down cleanly notifies the others; a failed one needs a power device or a manual confirmation.
 
 After booting, a host starts no fenceable guest until it has reached the others, see *fenced-gate*(8). Therefore do not run

@@ -11,7 +11,6 @@
 #include "ipc/link-relay.h"
 #include "peers.h"
 
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
@@ -33,6 +32,7 @@ typedef struct Relay {
         Peers peers;
         unsigned backoff_msec;
         uint64_t conflict_usec; /* since when our name is in use; 0: it is not */
+        uint64_t watchdog_usec; /* for link_poll() */
         char why[BROKER_WHY_SIZE]; /* the last logged connection error */
         LinkPacket packet;
 } Relay;
@@ -227,10 +227,11 @@ static int relay_loop(Relay *relay) {
 
                 if (relay->broker && !broker_is_ready(relay->broker))
                         fds[0].fd = -1;
-                int n = poll(fds, ELEMENTSOF(fds),
-                        relay->broker ? broker_poll_timeout(relay->broker) : jittered_backoff(relay));
-                if (n < 0 && errno != EINTR)
-                        return log_error_errno(errno, "poll() failed: %m");
+                int msec = relay->broker ? broker_poll_timeout(relay->broker) : jittered_backoff(relay);
+                int n = link_poll(fds, ELEMENTSOF(fds), now_monotonic() + (uint64_t) msec * USEC_PER_MSEC,
+                        &relay->watchdog_usec);
+                if (n < 0)
+                        return log_error_errno(n, "poll() failed: %m");
                 r = n > 0 && fds[0].revents ? process_executor(relay) : 1;
                 if (r <= 0)
                         return r;

@@ -5,14 +5,14 @@
  * One process serves one executor and exits when it disconnects; corosync then notifies the other hosts. */
 
 #include "basic/log.h"
-#include "basic/wait.h"
 #include "ipc/link-relay.h"
 
 #include <corosync/cpg.h>
 #include <endian.h>
-#include <poll.h>
 
-enum { COROSYNC_MS = 1000, FULL_MS = 5 }; /* retry intervals */
+/* retry intervals */
+#define COROSYNC_USEC USEC_PER_SEC
+#define FULL_USEC     (5 * USEC_PER_MSEC)
 
 typedef struct Relay {
         int executor;
@@ -21,6 +21,7 @@ typedef struct Relay {
         LinkPacket packet; /* from the executor */
         size_t n_message; /* not sent yet; 0: none */
         bool failed; /* the executor has missed an event */
+        uint64_t watchdog_usec; /* for link_poll() */
 } Relay;
 
 static void notify_executor(Relay *c, LinkKind kind, uint32_t node, const void *message, size_t n) {
@@ -97,7 +98,7 @@ static int wait_for_corosync(Relay *c) {
                 if (!logged)
                         log_warning("corosync is not running. Other hosts cannot be reached.");
                 logged = true;
-                if (poll(&executor, 1, COROSYNC_MS) > 0)
+                if (link_poll(&executor, 1, now_monotonic() + COROSYNC_USEC, &c->watchdog_usec) > 0)
                         return 0;
         }
         return 1;
@@ -111,7 +112,7 @@ static int join(Relay *c) {
                 return log_error_errno(EPROTO, "Cannot get the local node ID from corosync");
         notify_executor(c, LINK_SELF, c->self, NULL, 0);
         while ((e = cpg_join(c->corosync, &group)) == CS_ERR_TRY_AGAIN)
-                sleep_usec(FULL_MS * USEC_PER_MSEC);
+                (void) link_poll(NULL, 0, now_monotonic() + FULL_USEC, &c->watchdog_usec);
         return e == CS_OK ? 1
                           : log_error_errno(
                                     EPROTO, "Cannot join the corosync process group (error %d)", (int) e);
@@ -147,18 +148,20 @@ static int relay_loop(Relay *c) {
                 return log_error_errno(EPROTO, "Cannot get the file descriptor of the corosync connection");
         for (;;) {
                 fds[1].events = c->n_message > 0 ? 0 : POLLIN;
-                if (poll(fds, ELEMENTSOF(fds), c->n_message > 0 ? FULL_MS : -1) < 0 && errno != EINTR)
-                        return log_error_errno(errno, "poll() failed: %m");
+                uint64_t deadline = c->n_message > 0 ? now_monotonic() + FULL_USEC : UINT64_MAX;
+                int r = link_poll(fds, ELEMENTSOF(fds), deadline, &c->watchdog_usec);
+                if (r < 0)
+                        return log_error_errno(r, "poll() failed: %m");
                 if (fds[0].revents && cpg_dispatch(c->corosync, CS_DISPATCH_ALL) != CS_OK)
                         return log_error_errno(EPROTO, "Lost the connection to corosync");
                 if (c->failed)
                         return log_error_errno(ENOBUFS, "Cannot send to the executor");
                 if (fds[1].revents) {
-                        int r = c->n_message == 0 ? read_message(c) : 0; /* POLLHUP */
+                        r = c->n_message == 0 ? read_message(c) : 0; /* POLLHUP */
                         if (r <= 0)
                                 return r;
                 }
-                int r = c->n_message > 0 ? send_message(c) : 0;
+                r = c->n_message > 0 ? send_message(c) : 0;
                 if (r < 0)
                         return r;
         }

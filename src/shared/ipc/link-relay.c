@@ -9,9 +9,29 @@
 
 static const struct timeval send_timeout = { .tv_sec = 2 };
 
+/* A third of the shortest WatchdogSec= of a relay. */
+#define WATCHDOG_INTERVAL_USEC (10 * USEC_PER_SEC)
+
+int link_poll(struct pollfd *fds, nfds_t n, uint64_t deadline_usec, uint64_t *due_usec) {
+        for (;;) {
+                if (usec_until(*due_usec) == 0) {
+                        (void) sd_notify(false, "WATCHDOG=1");
+                        *due_usec = now_monotonic() + WATCHDOG_INTERVAL_USEC;
+                }
+                int r = poll_until(fds, n, earlier(deadline_usec, *due_usec));
+                if (r != 0 || usec_until(deadline_usec) == 0)
+                        return r;
+        }
+}
+
 int link_accept(const char *unit) {
+        struct pollfd listener = { .fd = SD_LISTEN_FDS_START, .events = POLLIN };
+
         if (sd_listen_fds(true) != 1)
                 return log_error_errno(ENOTCONN, "No socket was passed. Start %s", unit);
+        int r = link_poll(&listener, 1, UINT64_MAX, &(uint64_t){});
+        if (r < 0)
+                return log_error_errno(r, "Cannot wait for the executor: %m");
         _cleanup_close_ int fd = accept4(SD_LISTEN_FDS_START, NULL, NULL, SOCK_CLOEXEC);
         if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof(send_timeout)) < 0)
                 return log_error_errno(errno, "Cannot accept the executor: %m");

@@ -3,12 +3,17 @@
 
 /* The relay's side of link-protocol.h. */
 
+#include "basic/wait.h"
 #include "ipc/link-protocol.h"
 
 typedef struct LinkPacket {
         LinkHeader header;
         uint8_t message[LINK_MESSAGE_MAX];
 } LinkPacket;
+
+/* Waits like poll_until(), and reports to systemd's watchdog meanwhile. A relay waits nowhere else without a limit, so one that hangs is
+ * restarted. *due_usec: the time of the next report, 0 at first. */
+int link_poll(struct pollfd *fds, nfds_t n, uint64_t deadline_usec, uint64_t *due_usec);
 
 /* Accepts the executor on the socket passed by systemd, with a send timeout of two seconds. Returns a descriptor, or
  * logs and returns a negative errno. */
