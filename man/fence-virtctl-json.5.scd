@@ -412,7 +412,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 
 *stayed-off*
 	a member has not run since it was fenced, and no host has a start for it. The cure is for the host that defines it and started it
-	last; there is no warning while that is the only one, and is down
+	last; there is no warning while that is the only one, and is down, or while a peer defines more than about 250 stopped members
 
 *starter-inactive*
 	_fence-virt-start.path_ is not active or its service cannot run, so fence-virt starts no guest
