@@ -388,7 +388,7 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 :  web2 runs here or on a connected host, or is undefined
 
 A witness's objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. An objection only makes requests fail, and never changes _Nodes=_.
-The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, run _rm -f /var/lib/fence-virt/sightings && systemctl restart fence-virt-exec_ on
+The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, run _rm -f /var/lib/fence-virt/node-identities && systemctl restart fence-virt-exec_ on
 each host.
 
 The host does not know a device's _pcmk\_host\_map_. So a wrong map fails only at the fence: if _Nodes=_ gives the node to another member, or if a

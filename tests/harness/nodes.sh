@@ -252,7 +252,7 @@ node_agent() {
 }
 
 forget_sightings() {
-        host "$1" sh -ec 'rm -f /var/lib/fence-virt/sightings; systemctl restart fence-virt-exec' || die "$1 keeps its sightings"
+        host "$1" sh -ec 'rm -f /var/lib/fence-virt/node-identities; systemctl restart fence-virt-exec' || die "$1 keeps its sightings"
 }
 
 qemu_pids() {

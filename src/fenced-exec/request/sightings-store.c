@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define HEADER     "sightings 1"
+#define HEADER     "node-identities 1"
 #define RETRY_USEC (60 * USEC_PER_SEC)
 
 /* The fields of a line, between tabs. No text has a control character. */

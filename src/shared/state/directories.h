@@ -20,7 +20,7 @@
 #define EXEC_RUN_DIR           "/run/fence-virt-exec"
 #define COMPLETED_REQUESTS_DIR EXEC_RUN_DIR "/completed"
 #define INTENT_LOG_DIR         EXEC_RUN_DIR "/orders"
-#define SIGHTINGS_NAME         "sightings"
+#define SIGHTINGS_NAME         "node-identities"
 #define SIGHTINGS_PATH         STATE_DIR "/" SIGHTINGS_NAME
 #define NODE_DISPUTES_DIR      EXEC_RUN_DIR "/disputes"
 

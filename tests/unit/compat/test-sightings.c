@@ -17,7 +17,7 @@ Test(sightings, each_kind_keeps_its_fields) {
         _cleanup_(sightings_done) Sightings all = {};
         SightingsStore store;
 
-        golden_install("sightings-1", "sightings");
+        golden_install("node-identities-1", "node-identities");
         sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
         cr_assert_eq(all.n, 4);
         const Sighting *is = &all.list[0], *is_not = &all.list[1], *elsewhere = &all.list[2];
@@ -30,5 +30,5 @@ Test(sightings, each_kind_keeps_its_fields) {
         cr_expect_str_eq(elsewhere->uuid, "00000000-0000-4000-8000-000000000001");
 
         _cleanup_free_ char *text = sightings_format(&all);
-        golden_expect_text("sightings-1", text);
+        golden_expect_text("node-identities-1", text);
 }
