@@ -270,7 +270,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if it is off, start it again; it rejoins by itself. If it still runs guests, they can now run twice, so first withdraw that state: " WITHDRAWAL,
                 .action = "repair {subject} and start it. But if it still runs guests, they can now run twice, so first type \"" WITHDRAWAL "\"" },
         [PROBLEM_PEER_DOWN_DEVICE] = { "peer-down/device", WARN(NONE),
-                .action = "if {subject} still runs guests, they can now run twice, so type \"" WITHDRAWAL "\". Otherwise repair it, and run: fence-virtctl host {subject:q} power-on" },
+                .action = "repair {subject}. But if it still runs guests, they can now run twice, so first type \"" WITHDRAWAL "\". After the repair, run: fence-virtctl host {subject:q} power-on" },
         [PROBLEM_PEER_DOWN_MAINTENANCE] = { "peer-down/maintenance", WARN(NONE), "{subject} is in maintenance, and its guests count as off",
                 .cure = "when the work is done, boot that host. If it has kept running, on {subject}, run: fence-virtctl maintenance --end" },
         [PROBLEM_PEER_DOWN_SWITCHING] = { "peer-down/switching", WARN(NONE), .cure = "wait: it is being switched on again, and rejoins by itself", .ends_by_itself = true },
@@ -824,7 +824,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_WEAK_HASH] = { "any/weak-hash", WARN(NONE),
                 .cure = "upgrade the agent in the guest, or see MinimumHash= in fence-virt.conf(5)" },
         [PROBLEM_ANY_NO_GROUP] = { "any/no-group", WARN(NONE),
-                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise use fence-virtctl add: put the key of the guest into Sources= of {which_group}, or, if it has a channel or vsock, the guest into that group" },
+                .cure = "nothing, if the requester is not meant to fence {target}. If its cluster names the wrong domain, correct its fence device. "
+                        "Otherwise use fence-virtctl add: put the requester's key into Sources= of {which_group}, or, if it has a channel or vsock, the requester into that group" },
         [PROBLEM_ANY_NO_ACTION] = { "any/no-action", WARN(NONE), .cure = "if the cluster needs that action, add it to Actions= of the group, and reload" },
         [PROBLEM_ANY_PROTECTED] = { "any/protected", WARN(NONE), .cure = "if {target} may be fenced, take it out of Never= in " CONFDIR "/fence-virt.conf, and reload" },
         [PROBLEM_ANY_UNKNOWN_NODE] = { "any/unknown-node", WARN(NONE),
