@@ -93,7 +93,7 @@ Empty fields are omitted.
 	the same request ID.
 
 *FENCE_DURATION_USEC*
-	Microseconds from request to reply.
+	Microseconds from the request to this record. That is the time of the reply, except in the second record of a _reboot_ that was answered before its start.
 
 *FENCE_SUPPRESSED*, *FENCE_LOST*
 	The number of preceding records that were rate-limited for the same reason, or could not be written.

@@ -114,7 +114,7 @@ quick_start_nodes_up() {
         line=$(readme_command 'pcs stonith create')
         check "add prints: $line" grep -xF "  $line" "$scratch/printed"
         check "node1# $line" host node1 sh -c "$line"
-        check "add prints the property" grep -xF "  $(typed_command several-hosts.md '^pcs property')" "$scratch/printed"
+        check "add prints the property" grep -xF "  $(typed_command several-hosts.md '^pcs property set stonith-max')" "$scratch/printed"
         follow several-hosts.md 'Keeping Pacemaker trying'
         wait_until 60 device_is node1 fence-web Started || die "the fence device does not start: $(host node1 crm_mon -1)"
         service_up
