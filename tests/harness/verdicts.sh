@@ -53,6 +53,10 @@ has_run() { # UNIT-FILE
 list_all_faults() {
         local unit path
         host h1 journalctl -q -o cat --output-fields=UNIT _PID=1 | sort -u >"$scratch/units"
+        # LogLevelMax= keeps the starts of some services out of the journal.
+        for unit in $(host h1 systemctl list-units --plain --no-legend 'fence-virt*.socket' | cut -d ' ' -f 1); do
+                [ "$(unit_property "$unit" NAccepted)" = 0 ] || echo "${unit%.socket}@any.service"
+        done >>"$scratch/units"
         for unit in $(host h1 systemctl list-unit-files --no-legend 'fence-virt*' | cut -d ' ' -f 1); do
                 has_run "$unit" || continue
                 [ "$unit" != fence-virt-listen@.service ] || unit=fence-virt-listen@$transport.service
