@@ -253,6 +253,25 @@ class Trial:
         elif not refusal and not has_exited:
             self.problems.append('succeeded while the old QEMU existed')
 
+    def was_killed_by_mistake(self):
+        """Before 11.3, libvirt can handle the exit of the old QEMU after the restart, and then kills the new one."""
+        report = f'Domain {self.guest.name}: libvirt has killed its new QEMU in place of the fenced one'
+        return report in hosts.run('journalctl', '-t', 'fence-virt-hook', '-o', 'cat').stdout
+
+    def await_instance(self):
+        """Until its clean-up, libvirt reports the old instance as running."""
+        guest = self.guest
+        guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING')
+        return guest.qemu()
+
+    def await_restart(self):
+        """The new instance may end only by that mistake, and the start must then be repeated."""
+        if new := self.await_instance():
+            return new
+        self.guest.wait_for("the hook's report on the end of the new instance", self.was_killed_by_mistake)
+        print(f'# {self.row}: libvirt has killed the new QEMU by mistake', file=sys.stderr, flush=True)
+        return self.await_instance()
+
     def check_outcome(self):
         """The job ends once nothing holds it up, and must not bring the old instance back."""
         guest = self.guest
@@ -263,16 +282,16 @@ class Trial:
         starts = self.action == 'reboot' and self.was_running()     # a reboot leaves a domain off that was off
         if starts:
             try:
-                # Until its clean-up, libvirt reports the old instance as running.
-                guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING')
+                new = self.await_restart()
             except TimeoutError as error:
                 starter = hosts.run('journalctl', '-t', 'fenced-gate', '-o', 'cat', '-g', rf'{guest.name}\b', check=False).stdout
                 self.problems.append(f'{error} ({self.reason()}; {" ".join(starter.splitlines()[-2:])})')
                 return
-        if not starts:
+        else:
             with contextlib.suppress(TimeoutError):     # libvirt cleans up after the reply
                 guest.wait_for_state('SHUTOFF')
-        new, state = guest.qemu(), guest.state()
+            new = guest.qemu()
+        state = guest.state()
         if not (new and new.is_cold_boot if starts else not new and state == 'SHUTOFF'):
             self.problems.append(f'afterwards the domain is {state}, ' + ('with its old memory' if new and not new.is_cold_boot else
                                                                           'with a QEMU' if new else 'without a QEMU'))
