@@ -66,13 +66,22 @@ def killed_by_mistake(entries):
         yield from sorted(exited, key=lambda process: process['end'])[-1:]
 
 
+def was_undefined_at_launch(entries, process):
+    """The host destroys a guest that is undefined during its restart."""
+    return any(overlaps(launch, process['begin']) and overlaps(op, launch['begin'], launch['end']) and
+               overlaps(op, process['end'] - MARGIN, process['end'])
+               for launch in of(entries, 'launch', guest=process['guest'], host=process['host'])
+               for op in of(entries, 'operation', guest=process['guest']) if op['name'] in ('undefine', 'change_uuid'))
+
+
 def deaths_without_record(entries):
-    """Every QEMU that the product killed has a record."""
+    """Every QEMU that the product killed for a request has a record."""
     recorded = {id(process) for record in of(entries, 'record') if record['result'] in KILLED + PERHAPS_KILLED
                 for process in deaths(entries, record)}
     recorded.update(map(id, killed_by_mistake(entries)))
     for process in of(entries, 'process'):
-        if process['end'] and id(process) not in recorded and not half_started(entries, process) and not ended_by_others(entries, process):
+        if process['end'] and id(process) not in recorded and not half_started(entries, process) and not ended_by_others(entries, process) \
+                and not was_undefined_at_launch(entries, process):
             yield process, 'exited without an audit record'
 
 

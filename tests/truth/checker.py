@@ -8,10 +8,10 @@ import math
 
 import identity_rules
 import power_rules
-from availability import CUTS, REJOINS, SETTLED
+from availability import CUTS, REJOINS
 from fence_race import both_die
 from audit import KILLED, MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
-    records_without_start, start_is_obstructed, starts_without_record, was_delayed, was_still_requested
+    records_without_start, start_is_obstructed, starts_without_record, was_delayed, was_still_requested, was_undefined_at_launch
 from harm import harm_to_unrelated
 from progress import lost_memory, reboots_left_off, runs_after_off
 from timeline import has_left, of, overlaps
@@ -155,14 +155,6 @@ def foreign_results(entries):
     for request in of(entries, 'request', status=2):
         if request['action'] != 'status':
             yield request, 'got the result of a status request'
-
-
-def was_undefined_at_launch(entries, process):
-    """The host destroys a guest that is undefined during its restart."""
-    return any(overlaps(launch, process['begin']) and overlaps(op, launch['begin'], launch['end']) and
-               overlaps(op, process['end'] - SETTLED, process['end'])
-               for launch in of(entries, 'launch', guest=process['guest'], host=process['host'])
-               for op in of(entries, 'operation', guest=process['guest']) if op['name'] in ('undefine', 'change_uuid'))
 
 
 def unwanted_deaths(entries):

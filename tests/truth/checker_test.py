@@ -181,7 +181,7 @@ CASES = {
          op(13.5, 16, 'change_uuid', guest='vm')], []),
     'a guest that dies when it is undefined after its restart': (
         [process(0, 10.5), request(10, 12, 'reboot', 255), record(10, 14.2, 'reboot', 'rebooted'), entry('launch', 13, 14.1), process(14, 25),
-         op(24, 26, 'change_uuid', guest='vm')], ['unwanted deaths']),
+         op(24, 26, 'change_uuid', guest='vm')], ['deaths without record', 'unwanted deaths']),
     'an off that ends a boot after that held restart': (
         HELD + [process(11.5, 11.8), op(11.7, 11.8, 'crash', guest='vm'), op(13, 14, 'start', guest='vm'), process(14, 15),
                 record(12.5, 15.1, 'off', 'off-proven')], ['deaths of next runs']),
