@@ -136,6 +136,7 @@ release_restart() {
         check "the held restart is made" wait_until 120 started_as kvm1 web1 booted
 }
 
+# shellcheck disable=SC2120
 confirm_lost_host() { # [the old release's word for it]
         wait_until 60 host kvm1 fence-virtctl host kvm3 "${1:-confirm-off}" || die "kvm3 cannot be confirmed"
         check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
