@@ -201,11 +201,11 @@ uint64_t channel_state_deadline(const ChannelState *state, const ListenerLimits 
         uint64_t deadline = reply_deadline(state, limits);
 
         if (channel_state_can_read(state))
-                deadline = earlier(deadline, frame_deadline(&state->scanner, limits->frame_usec));
+                deadline = min_usec(deadline, frame_deadline(&state->scanner, limits->frame_usec));
         if (state->phase == CHANNEL_IDLE && state->has_next)
-                deadline = earlier(deadline, state->earliest_usec);
+                deadline = min_usec(deadline, state->earliest_usec);
         if (state->phase == CHANNEL_REPLY && state->has_more)
-                deadline = earlier(deadline, state->in_flight_usec + limits->consumed_poll_usec);
+                deadline = min_usec(deadline, state->in_flight_usec + limits->consumed_poll_usec);
         return deadline;
 }
 

@@ -3,7 +3,7 @@
 
 /* Resource limits and timeouts for unauthenticated clients. Tests use smaller limits to run faster. */
 
-#include "basic/wait.h"
+#include "basic/base.h"
 
 enum {
         SOCKETS_MAX = 16, /* passed by systemd */

@@ -62,11 +62,11 @@ uint64_t session_deadline(const ListenerSession *session, const ListenerLimits *
 
         switch (phases[*session->flow].until) {
         case UNTIL_PACKET:
-                return earlier(session->started_usec + limits->packet_usec, handshake);
+                return min_usec(session->started_usec + limits->packet_usec, handshake);
         case UNTIL_HANDSHAKE:
                 return handshake;
         case UNTIL_CONNECT:
-                return earlier(session->entered_usec + limits->connect_usec, handshake);
+                return min_usec(session->entered_usec + limits->connect_usec, handshake);
         case UNTIL_WRITE:
                 return session->entered_usec + limits->write_usec;
         case UNTIL_DRAIN:

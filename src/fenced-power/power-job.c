@@ -114,8 +114,8 @@ static bool may_send_off(void *userdata) {
 
 static CommandResult send_off(Operation *o) {
         uint64_t now = now_boottime(), send_by_usec = o->call->job.send_by_usec,
-                 left_usec = send_by_usec > now ? earlier(send_by_usec - now, POWER_SWITCH_USEC) : 0,
-                 deadline_usec = earlier(now_monotonic() + left_usec, o->end_usec);
+                 left_usec = send_by_usec > now ? min_usec(send_by_usec - now, POWER_SWITCH_USEC) : 0,
+                 deadline_usec = min_usec(now_monotonic() + left_usec, o->end_usec);
         Device *d = &o->device;
 
         o->objection = find_objection(o);
@@ -137,7 +137,7 @@ static CommandResult send_off(Operation *o) {
 /* Returns when the host was first found off and silent, or 0. A device may report "off" a little before the power has gone. */
 static uint64_t await_off(Operation *o) {
         uint64_t end_usec =
-                is_operators(o) ? o->end_usec : earlier(now_monotonic() + AWAIT_USEC, o->end_usec);
+                is_operators(o) ? o->end_usec : min_usec(now_monotonic() + AWAIT_USEC, o->end_usec);
         Device *d = &o->device;
         uint64_t off_usec = await_power(d, DEVICE_OFF, end_usec, o->end_usec);
 

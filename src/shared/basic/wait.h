@@ -7,10 +7,6 @@
 
 #include <poll.h>
 
-static inline uint64_t earlier(uint64_t a_usec, uint64_t b_usec) {
-        return a_usec < b_usec ? a_usec : b_usec;
-}
-
 /* 0 if the deadline has passed. */
 uint64_t usec_until(uint64_t deadline_usec);
 

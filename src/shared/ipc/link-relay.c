@@ -18,7 +18,7 @@ int link_poll(struct pollfd *fds, nfds_t n, uint64_t deadline_usec, uint64_t *du
                         (void) sd_notify(false, "WATCHDOG=1");
                         *due_usec = now_monotonic() + WATCHDOG_INTERVAL_USEC;
                 }
-                int r = poll_until(fds, n, earlier(deadline_usec, *due_usec));
+                int r = poll_until(fds, n, min_usec(deadline_usec, *due_usec));
                 if (r != 0 || usec_until(deadline_usec) == 0)
                         return r;
         }

@@ -11,8 +11,8 @@ typedef struct LinkPacket {
         uint8_t message[LINK_MESSAGE_MAX];
 } LinkPacket;
 
-/* Waits like poll_until(), and reports to systemd's watchdog meanwhile. A relay waits nowhere else without a limit, so one that hangs is
- * restarted. *due_usec: the time of the next report, 0 at first. */
+/* Waits like poll_until(), and reports to systemd's watchdog meanwhile. A relay that blocks anywhere else, in libcpg or the resolver
+ * for example, stops reporting and is restarted. *due_usec: the time of the next report, 0 at first. */
 int link_poll(struct pollfd *fds, nfds_t n, uint64_t deadline_usec, uint64_t *due_usec);
 
 /* Accepts the executor on the socket passed by systemd, with a send timeout of two seconds. Returns a descriptor, or
