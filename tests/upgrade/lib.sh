@@ -10,7 +10,7 @@
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
 #   enable_site                    kvm1 to kvm3 serve TCP, and will start their services at boot
 #   rolling_upgrade                upgrades these hosts, which run web1 to web3 on 0.8.0
-#   confirm_lost_host              after the loss of kvm3: kvm1 confirms that, and fences web3
+#   confirm_lost_host VERB         after the loss of kvm3: kvm1 confirms that with the old release's verb, and fences web3
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -136,9 +136,8 @@ release_restart() {
         check "the held restart is made" wait_until 120 started_as kvm1 web1 booted
 }
 
-# shellcheck disable=SC2120
-confirm_lost_host() { # [the old release's word for it]
-        wait_until 60 host kvm1 fence-virtctl host kvm3 "${1:-confirm-off}" || die "kvm3 cannot be confirmed"
+confirm_lost_host() { # VERB
+        wait_until 60 host kvm1 fence-virtctl host kvm3 "$1" || die "kvm3 cannot be confirmed"
         check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
 }
 
@@ -209,7 +208,7 @@ rolling_upgrade() {
         wait_until 60 agent kvm1 -o status -n web3 || die "kvm1 does not find web3"
         wait_until 60 host kvm1 grep -q web3 /var/lib/fence-virt/inventory || die "web3 is not listed"
         lab kill kvm3
-        confirm_lost_host
+        confirm_lost_host confirm-off
         for n in 1 2; do
                 upgrade_under_load kvm$n kvm1 kvm2
                 check "kvm$n: kvm3 is still down" wait_until 60 state_is kvm$n kvm3 down
