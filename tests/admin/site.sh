@@ -80,23 +80,19 @@ nodes_up() {
         relay_agent 2
 }
 
-readme_command() { # REGEX
-        grep -Em 1 "^$1" "$top/README.md" || echo false
-}
-
 readme_install() {
         local machine
         for machine in ${all_hosts:-kvm1 kvm2}; do
-                check "$machine installs its package" type_command "$machine" "$(readme_command 'apt install ./fence-virt-host')"
+                check "$machine installs its package" type_command "$machine" "$(typed_command ../README.md '^apt install ./fence-virt-host')"
         done
         for machine in node1 node2; do
-                check "$machine installs the agent" type_command $machine "$(readme_command 'apt install ./fence-virt-agent')"
+                check "$machine installs the agent" type_command $machine "$(typed_command ../README.md '^apt install ./fence-virt-agent')"
         done
 }
 
 readme_create_device() {
         follow setup.md 'The fence device' 1
-        check "node1 creates the README's device" type_command node1 "$(readme_command 'pcs stonith create')"
+        check "node1 creates the README's device" type_command node1 "$(typed_command ../README.md '^pcs stonith create')"
         follow setup.md 'The fence device' 2
 }
 
@@ -111,7 +107,7 @@ quick_start_hosts_up() {
 quick_start_nodes_up() {
         local line
         nodes_up
-        line=$(readme_command 'pcs stonith create')
+        line=$(typed_command ../README.md '^pcs stonith create')
         check "add prints: $line" grep -xF "  $line" "$scratch/printed"
         check "node1# $line" host node1 sh -c "$line"
         check "add prints the property" grep -xF "  $(typed_command several-hosts.md '^pcs property set stonith-max')" "$scratch/printed"

@@ -7,7 +7,7 @@
 #                                  and if it does not print that output. A command that only reads is repeated until it does
 #   follow PAGE HEADING [BLOCK...] the same as a check
 #   run_section PAGE HEADING [BLOCK...]   for another site than the manual's: types only the commands that change something, and prints their output
-#   typed_command PAGE REGEX       prints the first command that matches, without its prompt
+#   typed_command PAGE REGEX       prints the first line of a code block that matches, without its prompt
 #   code_block FILE HEADING N      prints the Nth code block after that heading
 #
 #   all_hosts, all_nodes           where the prompts hosts# and nodes# type [kvm1 kvm2, node1 node2]
@@ -88,7 +88,7 @@ run_section() {
 }
 
 typed_command() {
-        sed -nE 's/^[a-z0-9]+# //p' "$top/docs/$1" | grep -Em 1 "$2" || echo false
+        sed -nE '/^```/,/^```/{s/^[a-z0-9]+# //;p}' "$top/docs/$1" | grep -Em 1 "$2" || echo false
 }
 
 code_block() {
