@@ -12,7 +12,7 @@ fence-virt-cluster.socket
 
 With _Backend=cluster_, the executors ask each other where a guest runs, and forward the request to that host.
 fenced-cluster relays these messages through *corosync*(8), and waits for it if it is not running. *fence-virtctl connect*
-sets up both. systemd restarts a relay that hangs for 30 seconds.
+sets up both. systemd restarts a relay that hangs for 30 seconds, also if it waits for a frozen corosync.
 
 Messages are authenticated with _/etc/corosync/authkey_ or, if that does not exist, with the _keyfile:_ or _key:_ of
 _corosync.conf_. _fence-virt-nodes.path_ reloads the executor when either file changes. A _keyfile:_ elsewhere is read again

@@ -14,7 +14,6 @@
 #pragma GCC diagnostic pop
 
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 
 #define EXCHANGE "fence-virt"
@@ -80,19 +79,6 @@ static int check(char *why, const char *what, amqp_rpc_reply_t r) {
 
 /* --- connecting --- */
 
-/* Once the broker's heartbeat is overdue, amqp_basic_publish() of librabbitmq 0.11 waits for input without a timeout, and sends no
- * heartbeats. If the broker has dropped the connection meanwhile, only the kernel can find that out. */
-static int shorten_keepalive(int fd) {
-        const int idle_sec = HEARTBEAT_SEC, interval_sec = 1, count = 2 * HEARTBEAT_SEC, on = 1;
-
-        if (setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_sec, sizeof(idle_sec)) < 0 ||
-                setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_sec, sizeof(interval_sec)) < 0 ||
-                setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count)) < 0 ||
-                setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on)) < 0)
-                return -errno;
-        return 0;
-}
-
 static int open_socket(Broker *b, const Settings *settings, struct amqp_connection_info *at, char *why) {
         amqp_socket_t *s = amqp_ssl_socket_new(b->connection);
 
@@ -109,9 +95,7 @@ static int open_socket(Broker *b, const Settings *settings, struct amqp_connecti
                 return set_status_error(why, AMQP_CERTIFICATE, r);
         r = amqp_socket_open_noblock(s, at->host, at->port, &io_timeout);
         if (r == AMQP_STATUS_OK)
-                return shorten_keepalive(broker_fd(b)) < 0
-                               ? set_error(why, ENOTCONN, "TCP keep-alive cannot be enabled", "", 0)
-                               : 0;
+                return 0;
         (void) set_status_error(why, "the broker cannot be reached", r);
         return r == AMQP_STATUS_SSL_PEER_VERIFY_FAILED || r == AMQP_STATUS_SSL_HOSTNAME_VERIFY_FAILED
                        ? -EKEYREJECTED

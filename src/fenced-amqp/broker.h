@@ -37,7 +37,10 @@ bool broker_is_local(const Broker *b);
 /* Milliseconds after which broker_read() must be called even without input. */
 int broker_poll_timeout(const Broker *b);
 
-/* node: 0 for all hosts. -errno: the connection is lost. */
+/* node: 0 for all hosts. -errno: the connection is lost.
+ *
+ * Call it right after broker_read(), which fails once the broker's heartbeat is overdue. In that state, librabbitmq 0.11 would wait here
+ * without a timeout. */
 int broker_send(Broker *b, uint32_t node, const void *bytes, size_t n);
 /* Does not block. -errno: the connection is lost, or the broker has stopped confirming messages; see `why`. */
 int broker_read(Broker *b, BrokerEvent *ret, char why[static BROKER_WHY_SIZE]);

@@ -30,6 +30,7 @@ typedef struct Relay {
         uint32_t self;
         uint64_t incarnation; /* see FrameHeader */
         Peers peers;
+        int connect_error; /* an errno, or 0 if the last attempt has succeeded */
         unsigned backoff_msec;
         uint64_t conflict_usec; /* since when our name is in use; 0: it is not */
         uint64_t watchdog_usec; /* for link_poll() */
@@ -181,11 +182,20 @@ static int report_name_conflict(Relay *relay) {
         return report_no_peers(relay, why);
 }
 
+/* fence-virtctl status chooses the cure by it. */
+static void set_connect_error(Relay *relay, int error) {
+        relay->connect_error = error;
+        (void) sd_notifyf(false, "ERRNO=%d", error);
+}
+
 static int connect_broker(Relay *relay) {
         char why[BROKER_WHY_SIZE] = "";
 
+        /* Without a name server, the attempt can take minutes. The status must not blame the peers meanwhile. */
+        if (relay->connect_error == 0)
+                set_connect_error(relay, EHOSTUNREACH);
         int r = broker_connect(&relay->settings, &relay->broker, why);
-        (void) sd_notifyf(false, "ERRNO=%d", -r); /* fence-virtctl status chooses the cure by it */
+        set_connect_error(relay, -r);
         increase_backoff(relay);
         relay->established = false;
         if (r >= 0)
@@ -232,13 +242,15 @@ static int relay_loop(Relay *relay) {
                         &relay->watchdog_usec);
                 if (n < 0)
                         return log_error_errno(n, "poll() failed: %m");
-                r = n > 0 && fds[0].revents ? process_executor(relay) : 1;
-                if (r <= 0)
-                        return r;
-                if (relay->broker)
+                if (relay->broker) /* first, see broker_send() */
                         r = process_broker(relay);
                 else if (n == 0)
                         r = connect_broker(relay);
+                if (r < 0)
+                        return r;
+                r = n > 0 && fds[0].revents ? process_executor(relay) : 1;
+                if (r <= 0)
+                        return r;
         }
         return r;
 }
