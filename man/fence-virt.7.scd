@@ -64,7 +64,7 @@ follow the guides in the folder _docs_ beside it:
 *No late fence*
 	If a requester gives up before its request has started, the host cancels the request. A host to which it was forwarded does so
 	within one second. An oVirt engine or another platform may still execute what was already submitted to it or to its
-	running fence agent.
+	running fence agent. On a channel, the host cannot see that the distribution's agent has given up; see *fenced-listen*(8).
 
 *No half-finished operation*
 	The host completes and records an operation that has started, even if its services are killed. With an engine or a fence

@@ -126,6 +126,8 @@ bool channel_state_request(ChannelState *state, const uint8_t frame[static WIRE_
         const ListenerLimits *limits, uint64_t now_usec) {
         bool committed = state->phase == CHANNEL_COMMIT;
 
+        if (!TAKE(state->has_backlog, true))
+                state->arrival_usec = now_usec;
         state->has_next = false; /* the guest has abandoned the queued request */
         if (is_retransmission(state, frame, limits, now_usec))
                 return false;
@@ -162,6 +164,7 @@ int channel_state_committed(ChannelState *state, const void *reply, size_t size,
 }
 
 void channel_state_no_input(ChannelState *state, const ListenerLimits *limits, uint64_t now_usec) {
+        state->has_backlog = false;
         if (now_usec >= frame_deadline(&state->scanner, limits->frame_usec))
                 frame_expire(&state->scanner);
         if (state->phase == CHANNEL_READY && state->scanner.n == 0)

@@ -162,7 +162,10 @@ static void fail_request(GuestChannel *channel) {
 static void on_answer(const ExecAnswer *answer, void *userdata);
 
 static int step_open(GuestChannel *channel) {
-        ExecOrigin origin = { .transport = channel->listener->options.transport->name };
+        ExecOrigin origin = {
+                .transport = channel->listener->options.transport->name,
+                .arrival_usec = channel->state.arrival_usec,
+        };
         int r = discard_peeked(channel, channel->next_size);
 
         if (r < 0)

@@ -139,7 +139,7 @@ struct ExecCall {
         ExecConnection *connection;
         TAILQ_ENTRY(ExecCall) calls;
         const ExecMethod *method;
-        uint64_t created_usec; /* CLOCK_MONOTONIC */
+        uint64_t since_usec; /* the start of its time limit (CLOCK_MONOTONIC) */
         sd_bus_message *unsent; /* until the connection is ready */
         sd_bus_slot *slot;
         ExecHandler handler; /* NULL: the answer is ignored */
@@ -224,9 +224,9 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) 
         return 1;
 }
 
-/* The wait for the connection counts too. An agent on a channel may have given up meanwhile, without a sign that we could see. */
+/* The waits for the connection and for an earlier request count too. An agent on a channel may have given up meanwhile, without a sign that we could see. */
 static int call_send(ExecCall *call, sd_bus_message *m) {
-        uint64_t timeout = call->method->timeout_usec, waited = now_monotonic() - call->created_usec;
+        uint64_t timeout = call->method->timeout_usec, waited = now_monotonic() - call->since_usec;
 
         if (waited >= timeout)
                 return -ETIMEDOUT;
@@ -336,8 +336,8 @@ static int begin_session_call(
 }
 
 /* Sends the message on the current connection, or keeps it until the connection is ready. */
-static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, ExecHandler handler,
-        void *userdata, ExecCall **ret) {
+static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, uint64_t arrival_usec,
+        ExecHandler handler, void *userdata, ExecCall **ret) {
         ExecCall *call = malloc(sizeof(*call));
         int r = 0;
 
@@ -345,7 +345,7 @@ static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, 
                 return -ENOMEM;
         *call = (ExecCall){ .connection = c->current,
                 .method = method,
-                .created_usec = now_monotonic(),
+                .since_usec = arrival_usec ?: now_monotonic(),
                 .handler = handler,
                 .userdata = userdata };
         TAILQ_INSERT_TAIL(&c->current->calls, call, calls);
@@ -380,7 +380,7 @@ int exec_client_open(ExecClient *c, const ExecOrigin *origin, int evidence_fd, c
         r = append_origin(m, origin);
         if (r < 0)
                 return r;
-        return call_new(c, &method_open, m, handler, userdata, ret_call);
+        return call_new(c, &method_open, m, origin->arrival_usec, handler, userdata, ret_call);
 }
 
 int exec_client_prove(ExecClient *c, const ExecSession *session,
@@ -394,7 +394,7 @@ int exec_client_prove(ExecClient *c, const ExecSession *session,
         r = sd_bus_message_append_array(m, 'y', guest_challenge, WIRE_CHALLENGE_SIZE);
         if (r < 0)
                 return r;
-        return call_new(c, &method_prove, m, handler, userdata, ret_call);
+        return call_new(c, &method_prove, m, 0, handler, userdata, ret_call);
 }
 
 int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, ExecHandler handler,
@@ -407,7 +407,7 @@ int exec_client_commit(ExecClient *c, const ExecSession *session, int peer_fd, E
         r = sd_bus_message_append(m, "h", peer_fd);
         if (r < 0)
                 return r;
-        return call_new(c, &method_commit, m, handler, userdata, ret_call);
+        return call_new(c, &method_commit, m, 0, handler, userdata, ret_call);
 }
 
 int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *origin, int evidence_fd,
@@ -423,7 +423,7 @@ int exec_client_report(ExecClient *c, RefusalReason reason, const ExecOrigin *or
         r = append_origin(m, origin);
         if (r < 0)
                 return r;
-        return call_new(c, &method_report, m, handler, userdata, ret_call);
+        return call_new(c, &method_report, m, 0, handler, userdata, ret_call);
 }
 
 void exec_call_cancel(ExecCall *call) {

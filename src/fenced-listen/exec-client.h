@@ -27,8 +27,9 @@ typedef struct ExecSession {
 typedef struct ExecOrigin {
         const char *transport;
         const Address *source; /* of a datagram, else NULL */
-        uint32_t ifindex; /* this and the rest: of a datagram */
-        uint64_t arrival_usec;
+        uint32_t ifindex; /* of a datagram */
+        uint64_t
+                arrival_usec; /* of a datagram or a channel's request, else 0. The time limit of Open counts from then */
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */
@@ -55,7 +56,7 @@ DEFINE_CLEANUP(ExecClient *, exec_client_free);
 
 /* These return 0 and set *ret_call, which is valid until the handler is called. Descriptors are
  * duplicated. -ESTALE: the session's connection is gone. -EBUSY, -ENOBUFS: Open or Report is above
- * a limit.
+ * a limit. -ETIMEDOUT: the request has waited for too long.
  *
  * datagram: WIRE_PACKET_SIZE bytes if the origin has a source, else NULL. With NULL, the executor
  * reads the request from evidence_fd, and the caller must not read from it until the answer. */

@@ -270,6 +270,34 @@ Test(channel_state, times_out_an_unread_reply) {
         channel_state_clear(&e);
 }
 
+Test(channel_state, a_queued_request_keeps_the_time_of_its_arrival) {
+        ChannelState e = in(CHANNEL_OPEN, ACTION_OFF, 1);
+
+        channel_state_no_input(&e, &limits, NOW);
+        cr_assert_not(request(&e, ACTION_OFF, 2, NOW + 5));
+        channel_state_no_input(&e, &limits, NOW + 5);
+        channel_state_failed(&e, &limits, NOW + 9000);
+        cr_assert_eq(channel_state_step(&e, NOW + 9100), CHANNEL_CALL_OPEN);
+        expect_request(&e, ACTION_OFF, 2);
+        cr_expect_eq(e.arrival_usec, NOW + 5);
+}
+
+Test(channel_state, a_request_that_was_unread_behind_a_null_is_as_old_as_that) {
+        ChannelState e = in(CHANNEL_OPEN, ACTION_OFF, 1);
+
+        channel_state_no_input(&e, &limits, NOW);
+        cr_assert_not(request(&e, ACTION_NULL, 2, NOW + 5));
+        cr_assert_not(channel_state_can_read(&e));
+        channel_state_failed(&e, &limits, NOW + 9000);
+        cr_assert_eq(channel_state_step(&e, NOW + 9100), CHANNEL_CALL_OPEN);
+        cr_assert_not(request(&e, ACTION_OFF, 3, NOW + 9100));
+        cr_expect_eq(e.arrival_usec, NOW + 5);
+
+        channel_state_no_input(&e, &limits, NOW + 9100);
+        cr_assert_not(request(&e, ACTION_OFF, 3, NOW + 9150));
+        cr_expect_eq(e.arrival_usec, NOW + 9150, "its retransmission is new");
+}
+
 Test(channel_state, rejects_an_empty_or_oversized_reply) {
         _cleanup_free_ uint8_t *bytes = calloc(1, REPLY_MAX + 1);
         ChannelState e = in(CHANNEL_COMMIT, ACTION_LIST, 1);
