@@ -39,7 +39,7 @@ libvirt 9.0 ignores it in a hot-plug, until the domain's next start. So after ea
 _fence-virt-reattach.service_ unplugs a channel that stays disconnected for three seconds, and plugs it in again. While libvirt
 is stopped or busy with the domain, it tries again every 15 seconds, also if it has already unplugged the channel.
 *fence-virtctl add* makes the same repair. A request of
-*fence_virt*(8) waits for the new port.
+*fence_virt*(8) that is in progress waits for the new port. One that begins while the port is unplugged fails, and Pacemaker repeats it.
 
 ## Per-domain socket
 

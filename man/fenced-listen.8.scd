@@ -78,8 +78,9 @@ A channel is a byte stream whose replies do not identify their request, so it ca
 previous one, which gets no reply, and is cancelled unless its operation has started. fence-virt's own agent polls for a slow result, which leaves the channel
 free for others; see *fence_virt*(8).
 
-The distribution's agent cannot cancel a request, so the listener drops one that has waited 30 seconds for the executor. Requests that
-wait for the listener itself are dropped whenever its start fails, which takes at most 30 seconds.
+The distribution's agent cannot cancel a request, so the listener drops one that has waited 30 seconds for the executor. It also drops
+a request that may be that old, because it was unread behind the requests of fence-virt's agent. While the listener itself starts, a request can
+wait for 30 seconds more; if that start fails, the request is dropped.
 
 A refused request gets no reply. If the guest leaves a reply unread for 10 seconds, the listener closes the channel, and QEMU reconnects.
 

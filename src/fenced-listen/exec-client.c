@@ -356,6 +356,7 @@ static int call_new(ExecClient *c, const ExecMethod *method, sd_bus_message *m, 
         else
                 call->unsent = sd_bus_message_ref(m);
         if (r < 0) {
+                log_failure(c, strerror(-r));
                 call_free(call);
                 return r;
         }
