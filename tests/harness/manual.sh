@@ -88,7 +88,7 @@ run_section() {
 }
 
 typed_command() {
-        sed -nE '/^```/,/^```/{s/^[a-z0-9]+# //;p}' "$top/docs/$1" | grep -Em 1 "$2" || echo false
+        sed -nE "/^\`{3}/,/^\`{3}/{s/^[a-z0-9]+# //;p}" "$top/docs/$1" | grep -Em 1 "$2" || echo false
 }
 
 code_block() {
