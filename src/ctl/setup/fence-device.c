@@ -141,6 +141,7 @@ static bool warn_of_other_groups(Membership *m) {
         _cleanup_(host_map_done) HostMap ours = host_map_of(m, &m->group);
 
         for (const GroupFile *g = m->all.list; g < m->all.list + m->all.n; g++) {
+                assert(g);
                 if (g == m->old ||
                         (!has_common_word(&g->words[GROUP_SOURCES], &m->group.words[GROUP_SOURCES]) &&
                                 !has_common_word(&g->words[GROUP_MEMBERS], &m->group.words[GROUP_MEMBERS])))

@@ -149,9 +149,11 @@ static const HealthMember *find_meant(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
         const char *group = find_group(f, request);
 
-        for (const HealthMember *member = members; member < members + f->n_members; member++)
+        for (const HealthMember *member = members; member < members + f->n_members; member++) {
+                assert(member->group);
                 if (streq(member->group, group) && plausibly_names(request, member))
                         return member;
+        }
         return NULL;
 }
 

@@ -71,6 +71,8 @@ static HealthHost read_host(const ReplyReader *r, size_t number, const char *nam
                 [SILENCE_UNLISTED] = "unlisted",
                 [SILENCE_SILENT] = "silent",
         };
+
+        assert(state);
         _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
         const char *if_lost = find_property(r, prefix, "if_lost");
         HealthHost host = {
