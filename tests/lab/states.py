@@ -272,6 +272,11 @@ class Trial:
         print(f'# {self.row}: libvirt has killed the new QEMU by mistake', file=sys.stderr, flush=True)
         return self.await_instance()
 
+    def must_stay_off(self, starter_log):
+        """A single host does not repeat that start after its reply if the guest has shared disks. See lab/starter-late-exit."""
+        return (self.member['fenceable_if_crashed'] is False and self.was_killed_by_mistake() and
+                'after the reply it may be started on another host' in starter_log and not self.guest.qemu())
+
     def check_outcome(self):
         """The job ends once nothing holds it up, and must not bring the old instance back."""
         guest = self.guest
@@ -285,7 +290,8 @@ class Trial:
                 new = self.await_restart()
             except TimeoutError as error:
                 starter = hosts.run('journalctl', '-t', 'fenced-gate', '-o', 'cat', '-g', rf'{guest.name}\b', check=False).stdout
-                self.problems.append(f'{error} ({self.reason()}; {" ".join(starter.splitlines()[-2:])})')
+                if not self.must_stay_off(starter):
+                    self.problems.append(f'{error} ({self.reason()}; {" ".join(starter.splitlines()[-2:])})')
                 return
         else:
             with contextlib.suppress(TimeoutError):     # libvirt cleans up after the reply
