@@ -59,8 +59,8 @@ typedef struct ChannelState {
         FrameScanner scanner;
         uint8_t request[WIRE_SERIAL_SIZE]; /* the current one. In IDLE the previous one, if `answered` */
         uint8_t next[WIRE_SERIAL_SIZE];
-        uint64_t
-                arrival_usec; /* the earliest time at which `next` can have arrived. At CHANNEL_CALL_OPEN, that is `request` */
+        /* The earliest time at which `next` can have arrived. At CHANNEL_CALL_OPEN, that is `request`. */
+        uint64_t arrival_usec;
         bool has_backlog; /* more input may have been waiting since then */
         bool has_next;
         bool answered;

@@ -224,7 +224,8 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) 
         return 1;
 }
 
-/* The waits for the connection and for an earlier request count too. An agent on a channel may have given up meanwhile, without a sign that we could see. */
+/* The waits for the connection and for an earlier request count too. An agent on a channel may have given up meanwhile,
+ * without a sign that we could see. */
 static int call_send(ExecCall *call, sd_bus_message *m) {
         uint64_t timeout = call->method->timeout_usec, waited = now_monotonic() - call->since_usec;
 

@@ -28,8 +28,8 @@ typedef struct ExecOrigin {
         const char *transport;
         const Address *source; /* of a datagram, else NULL */
         uint32_t ifindex; /* of a datagram */
-        uint64_t
-                arrival_usec; /* of a datagram or a channel's request, else 0. The time limit of Open counts from then */
+        /* Of a datagram or a channel's request, else 0. The time limit of Open counts from then. */
+        uint64_t arrival_usec;
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */
