@@ -14,6 +14,7 @@
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #define NAMED "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
@@ -286,10 +287,12 @@ static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
         return false;
 }
 
-bool channel_socket_listens(void) {
-        _cleanup_close_ int fd = unix_connect(CHANNEL_SHARED, SOCK_STREAM | SOCK_NONBLOCK);
+int channel_probe_open(void) {
+        return unix_connect(CHANNEL_SHARED, SOCK_STREAM | SOCK_NONBLOCK);
+}
 
-        return fd != -ECONNREFUSED && fd != -ENOENT;
+bool channel_probe_is_connected(int probe) {
+        return probe >= 0 && poll(&(struct pollfd){ probe, POLLRDHUP }, 1, 0) == 0;
 }
 
 /* Returns 1 if there was such a device. After an error, libvirt may still have removed it. */
@@ -305,11 +308,11 @@ static int begin_repair(Transaction *t, const Domain *d) {
         return r;
 }
 
-int channel_device_reattach(Transaction *t, const Domain *d) {
-        /* QEMU would refuse the new device, and the old one would be gone. */
-        if (!channel_socket_listens())
+int channel_device_reattach(Transaction *t, const Domain *d, int probe) {
+        /* The new device would be refused or cut as well, and the old one may be able to reconnect. */
+        if (!channel_probe_is_connected(probe))
                 return transaction_fail(t,
-                        "Cannot attach the channel of %s again: nothing listens on " CHANNEL_SHARED
+                        "Cannot attach the channel of %s again: no listener serves " CHANNEL_SHARED
                         ". Run: fence-virtctl",
                         d->name);
 
@@ -325,7 +328,10 @@ static int reattach(Transaction *t, const Domain *d, const DomainChannel *c) {
         if (!domain_channel_can_reattach(c) || domain_channel_link(d->name, c) != LINK_DISCONNECTED)
                 return 0;
         int r = t->dry_run ? 0 : admit_qemu(t, d->handle);
-        return r < 0 || !stays_disconnected(d, c) ? r : channel_device_reattach(t, d);
+        if (r < 0)
+                return r;
+        _cleanup_close_ int probe = channel_probe_open();
+        return stays_disconnected(d, c) ? channel_device_reattach(t, d, probe) : 0;
 }
 
 static const char *describe(Transaction *t, const Domain *d, const DomainChannel *c, bool *ret_pending) {

@@ -18,14 +18,16 @@ int channel_device_add(Transaction *t, const Domain *d, char *const *bind_direct
 /* A QEMU that reconnects by itself has done so within this time. */
 #define CHANNEL_CONNECT_USEC (3 * USEC_PER_SEC)
 
+/* Returns a connection to the shared socket, or a negative errno. It is opened before that time, and shows afterwards whether a QEMU could
+ * have stayed connected: while the listener cannot start, systemd drops every connection. */
+int channel_probe_open(void);
+bool channel_probe_is_connected(int probe);
+
 /* Unplugs the live channel and plugs it in again. Returns 0 if the domain has none of the form that channel_device_add() makes, else 1. */
-int channel_device_reattach(Transaction *t, const Domain *d);
+int channel_device_reattach(Transaction *t, const Domain *d, int probe);
 
 /* True if that was interrupted, and has left the running domain without a channel. Calling it again completes it. Needs no libvirt daemon. */
 bool channel_device_is_unplugged(const char *domain);
 
 /* Removes only a channel of the form that channel_device_add() makes. */
 int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories);
-
-/* False if a connection to the shared socket is refused. */
-bool channel_socket_listens(void);

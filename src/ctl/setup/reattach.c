@@ -42,7 +42,7 @@ static void await_reconnection(ConfList *cut) {
 }
 
 /* An unplug would wait behind a job or a hung QEMU, and delay the other domains. */
-static int repair(Transaction *t, const Domain *d) {
+static int repair(Transaction *t, const Domain *d, int probe) {
         virDomainControlInfo control;
 
         if (!is_cut(d->name))
@@ -51,25 +51,25 @@ static int repair(Transaction *t, const Domain *d) {
                 return transaction_fail(t,
                         "Cannot attach the channel of %s again yet: libvirt is busy with that domain",
                         d->name);
-        int r = channel_device_reattach(t, d);
+        int r = channel_device_reattach(t, d, probe);
         if (r > 0)
                 log_notice("%s: channel attached again", d->name);
         return r;
 }
 
-static bool repair_domain(virConnectPtr connection, const char *name) {
+static bool repair_domain(virConnectPtr connection, const char *name, int probe) {
         const Domain d = { .handle = virDomainLookupByName(connection, name), .name = name };
         Transaction t = { .is_quiet = true };
 
         if (!d.handle)
                 return !is_cut(name);
         int r = transaction_begin(&t);
-        bool ok = transaction_end(&t, r < 0 ? r : repair(&t, &d)) == EXIT_SUCCESS;
+        bool ok = transaction_end(&t, r < 0 ? r : repair(&t, &d, probe)) == EXIT_SUCCESS;
         (void) virDomainFree(d.handle);
         return ok;
 }
 
-static bool repair_all(const ConfList *cut) {
+static bool repair_all(const ConfList *cut, int probe) {
         virConnectPtr connection = virConnectOpen("qemu:///system");
         bool ok = true;
 
@@ -79,7 +79,7 @@ static bool repair_all(const ConfList *cut) {
                 return false;
         }
         for (size_t i = 0; i < cut->n; i++)
-                ok = repair_domain(connection, cut->words[i]) && ok;
+                ok = repair_domain(connection, cut->words[i], probe) && ok;
         (void) virConnectClose(connection);
         return ok;
 }
@@ -90,11 +90,14 @@ int verb_reattach(int argc, char *argv[]) {
                 _cleanup_(conf_list_done) ConfList cut = {};
 
                 (void) domain_files_each(LIBVIRT_STATUS_DIR, add_if_cut, &cut);
+                if (cut.n == 0)
+                        return EXIT_SUCCESS;
+                _cleanup_close_ int probe = channel_probe_open();
                 /* The next start of the socket brings another run. */
-                if (cut.n == 0 || !channel_socket_listens())
+                if (probe == -ECONNREFUSED || probe == -ENOENT)
                         return EXIT_SUCCESS;
                 await_reconnection(&cut);
-                if (cut.n > 0 && !repair_all(&cut))
+                if (cut.n > 0 && channel_probe_is_connected(probe) && !repair_all(&cut, probe))
                         return EXIT_FAILURE;
         }
         log_error("Channels keep being disconnected. See journalctl -u fence-virt-listen@serial.");
