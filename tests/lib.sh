@@ -64,6 +64,7 @@
 #   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
 #                                  2 when that is unknown
 #   has_cleaned_up HOST NAME       succeeds once libvirt no longer reports an instance whose QEMU has exited
+#   are_channels_connected HOST NAME   succeeds when its QEMU has a channel, and no channel or port on the shared socket is cut
 #   qemu_replaced HOST NAME PID    succeeds when the domain runs, and as another process than PID
 #   ends_qemu HOST NAME CMD...     succeeds when the domain runs, CMD succeeds, and that QEMU is gone when CMD returns
 #   reboots_over_tcp HOST OWNER NAME [KEY]   succeeds when a request to HOST, with that key [default], reboots the domain on OWNER
@@ -413,6 +414,12 @@ qemu_gone() {
 
 has_cleaned_up() {
         qemu_pid "$1" "$2" || not host "$1" test -e "/run/libvirt/qemu/$2.xml"
+}
+
+are_channels_connected() {
+        local channels
+        channels=$(host "$1" virsh qemu-monitor-command "$2" --hmp 'info chardev' | grep -E '^charchannel|serial.sock') &&
+                [[ $channels != *disconnected:* ]]
 }
 
 qemu_replaced() {
