@@ -36,10 +36,13 @@ detects a missing host only by timeout.
 Without _relabel='no'_, libvirt gives the socket to root when the first domain stops, and the others cannot reconnect.
 _<reconnect>_ is required too: it lets a domain start while the listener is down, and reconnect when it returns.
 libvirt 9.0 ignores it in a hot-plug, until the domain's next start. So after each start of the listener or its socket,
-_fence-virt-reattach.service_ unplugs a channel that stays disconnected for three seconds, and plugs it in again. While the listener
-cannot start, or libvirt is stopped or busy with the domain, it tries again every 15 seconds, also if it has already unplugged the channel.
-*fence-virtctl add* makes the same repair. A request of
-*fence_virt*(8) that is in progress waits for the new port. One that begins while the port is unplugged fails, and Pacemaker repeats it.
+_fence-virt-reattach.service_ unplugs a channel that stays disconnected for three seconds, and plugs it in again. It tries again
+every 15 seconds while the listener cannot start, QEMU is stalled, or libvirt is stopped or busy with the domain.
+*fence-virtctl add* makes the same repair. A request of *fence_virt*(8) that is in progress waits for the new port. One that
+begins while the port is unplugged fails, and Pacemaker repeats it.
+
+Such a channel does not activate the listener. If you have stopped the listener or _fence-virt-exec.socket_, start
+_fence-virt-listen@serial.service_ again.
 
 ## Per-domain socket
 

@@ -84,9 +84,12 @@ int channel_socket_enable(Transaction *t) {
         return 0;
 }
 
-static int fail_in_libvirt(Transaction *t, const char *operation, const char *name) {
+static int fail_in_libvirt(Transaction *t, const char *operation, virDomainPtr domain) {
+        /* Every call of libvirt resets the error, also the one for the name. */
+        _cleanup_free_ char *error = must(strdup(virGetLastErrorMessage()));
+
         return transaction_fail(
-                t, "Cannot %s the channel of %s: %s", operation, name, virGetLastErrorMessage());
+                t, "Cannot %s the channel of %s: %s", operation, virDomainGetName(domain), error);
 }
 
 /* where: VIR_DOMAIN_AFFECT_LIVE or _CONFIG. *ret is NULL if no device matches. */
@@ -95,7 +98,7 @@ static int find_device(Transaction *t, virDomainPtr domain, unsigned where, cons
                 virDomainGetXMLDesc(domain, where == VIR_DOMAIN_AFFECT_LIVE ? 0 : VIR_DOMAIN_XML_INACTIVE);
 
         if (!xml)
-                return fail_in_libvirt(t, "inspect", virDomainGetName(domain));
+                return fail_in_libvirt(t, "inspect", domain);
         _cleanup_(xmlFreeDocp) xmlDocPtr document = xml_parse(xml, strlen(xml));
         xmlNodePtr device = xml_first(xmlDocGetRootElement(document), xpath, "");
         xmlBufferPtr buffer = must(xmlBufferCreate());
@@ -127,7 +130,7 @@ static int admit_qemu(Transaction *t, virDomainPtr domain) {
         uid_t user;
 
         if (domain_channel_inspect(domain, NULL, &c) < 0)
-                return fail_in_libvirt(t, "inspect", virDomainGetName(domain));
+                return fail_in_libvirt(t, "inspect", domain);
         if (!socket_access_is_needed(CHANNEL_SHARED, &c.instance))
                 return 0;
         run_arm_service(); /* the start of the socket has begun a run, which would revoke the entry */
@@ -174,7 +177,7 @@ static int undo_attach(Transaction *t, const Undo *u) {
         int r = find_device(t, u->object, u->flags, NAMED, &device);
 
         if (r >= 0 && device && virDomainDetachDeviceFlags(u->object, device, u->flags) < 0)
-                return fail_in_libvirt(t, "remove", virDomainGetName(u->object));
+                return fail_in_libvirt(t, "remove", u->object);
         update_access();
         return r;
 }
@@ -183,7 +186,7 @@ static int undo_detach(Transaction *t, const Undo *u) {
         if (u->flags == VIR_DOMAIN_AFFECT_LIVE && admit_qemu(t, u->object) < 0)
                 return -ECANCELED;
         if (virDomainAttachDeviceFlags(u->object, u->text, u->flags) < 0)
-                return fail_in_libvirt(t, "restore", virDomainGetName(u->object));
+                return fail_in_libvirt(t, "restore", u->object);
         if (u->flags == VIR_DOMAIN_AFFECT_LIVE)
                 end_repair(virDomainGetName(u->object));
         return 0;
@@ -193,7 +196,7 @@ static int undo_definition(Transaction *t, const Undo *u) {
         virDomainPtr domain = virDomainDefineXML(virDomainGetConnect(u->object), u->text);
 
         if (!domain)
-                return fail_in_libvirt(t, "remove", virDomainGetName(u->object));
+                return fail_in_libvirt(t, "remove", u->object);
         (void) virDomainFree(domain);
         return 0;
 }
@@ -228,7 +231,7 @@ static int attach_persistent(Transaction *t, const Domain *d) {
         _cleanup_free_ char *before =
                 virDomainGetXMLDesc(d->handle, VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_SECURE);
         if (!before || virDomainAttachDeviceFlags(d->handle, channel_xml(d), VIR_DOMAIN_AFFECT_CONFIG) < 0)
-                return fail_in_libvirt(t, "add", d->name);
+                return fail_in_libvirt(t, "add", d->handle);
         transaction_on_undo(
                 t, (Undo){ .run = undo_definition, .object = d->handle, .text = TAKE(before, NULL) });
         return 0;
@@ -259,7 +262,7 @@ static int inspect(Transaction *t, const Domain *d, char *const *bind_directorie
         int r = domain_channel_inspect(d->handle, bind_directories, ret);
 
         if (r == -EIO)
-                return fail_in_libvirt(t, "inspect", d->name);
+                return fail_in_libvirt(t, "inspect", d->handle);
         return r < 0 ? transaction_fail(t, "Cannot read the XML of %s: %s", d->name, strerror(-r)) : 0;
 }
 
@@ -314,6 +317,10 @@ int channel_device_reattach(Transaction *t, const Domain *d, int probe) {
                 return transaction_fail(t,
                         "Cannot attach the channel of %s again: no listener serves " CHANNEL_SHARED
                         ". Run: fence-virtctl",
+                        d->name);
+        if (domain_qemu_is_stalled(d->name))
+                return transaction_fail(t,
+                        "Cannot attach the channel of %s again yet: its QEMU is stopped or waits for storage",
                         d->name);
 
         int r = channel_device_is_unplugged(d->name) ? 1 : begin_repair(t, d);
