@@ -318,10 +318,6 @@ int channel_device_reattach(Transaction *t, const Domain *d, int probe) {
                         "Cannot attach the channel of %s again: no listener serves " CHANNEL_SHARED
                         ". Run: fence-virtctl",
                         d->name);
-        if (domain_qemu_is_stalled(d->name))
-                return transaction_fail(t,
-                        "Cannot attach the channel of %s again yet: its QEMU is stopped or waits for storage",
-                        d->name);
 
         int r = channel_device_is_unplugged(d->name) ? 1 : begin_repair(t, d);
         if (r <= 0)

@@ -5,6 +5,7 @@
 #include "basic/log.h"
 #include "basic/wait.h"
 #include "qemu/domain-files.h"
+#include "qemu/timed-call.h"
 #include "setup/channel-device.h"
 #include "util/domain-channel.h"
 #include "verbs.h"
@@ -13,7 +14,8 @@
 
 /* The listener may exit again meanwhile. Beyond this, the unit fails and is restarted. */
 enum { PASSES_MAX = 3 };
-#define POLL_USEC (250 * USEC_PER_MSEC)
+#define POLL_USEC   (250 * USEC_PER_MSEC)
+#define ANSWER_USEC (2 * USEC_PER_SEC)
 
 /* Reads libvirt's status file, so that a healthy host needs no libvirt for this. */
 static bool is_cut(const char *name) {
@@ -29,29 +31,62 @@ static int add_if_cut(const char *name, int fd, void *userdata) {
         return is_cut(name) ? conf_list_add(userdata, name) : 0;
 }
 
-/* Leaves in the list the domains that are still cut off after QEMU has had its time. */
+static void drop_domain(ConfList *cut, size_t i) {
+        cut->words[i] = TAKE(cut->words[cut->n - 1], cut->words[i]);
+        conf_list_truncate(cut, cut->n - 1);
+}
+
+/* Leaves in the list the domains that are still cut off after half of QEMU's time. */
 static void await_reconnection(ConfList *cut) {
-        uint64_t deadline_usec = now_monotonic() + CHANNEL_CONNECT_USEC;
+        uint64_t deadline_usec = now_monotonic() + CHANNEL_CONNECT_USEC / 2;
 
         while (cut->n > 0 && wait_interval(POLL_USEC, deadline_usec))
                 for (size_t i = cut->n; i-- > 0;)
-                        if (!is_cut(cut->words[i])) {
-                                cut->words[i] = TAKE(cut->words[cut->n - 1], cut->words[i]);
-                                conf_list_truncate(cut, cut->n - 1);
-                        }
+                        if (!is_cut(cut->words[i]))
+                                drop_domain(cut, i);
 }
 
-/* An unplug would wait behind a job or a hung QEMU, and delay the other domains. */
-static int repair(Transaction *t, const Domain *d, int probe) {
+/* A harmless call that needs QEMU's main loop, also for a domain without disks. */
+static int call_monitor(LibvirtCall *call) {
+        virDomainBlockStatsStruct stats;
+
+        return virDomainBlockStats(call->domain, "", &stats, sizeof(stats));
+}
+
+/* Returns why the domain has to wait, or NULL. A stalled QEMU may still reconnect, and its unplug would delay the other domains. */
+static const char *find_obstacle(virDomainPtr domain) {
         virDomainControlInfo control;
 
-        if (!is_cut(d->name))
-                return 0;
-        if (virDomainGetControlInfo(d->handle, &control, 0) < 0 || control.state != VIR_DOMAIN_CONTROL_OK)
-                return transaction_fail(t,
-                        "Cannot attach the channel of %s again yet: libvirt is busy with that domain",
-                        d->name);
-        int r = channel_device_reattach(t, d, probe);
+        if (virDomainGetControlInfo(domain, &control, 0) < 0 || control.state != VIR_DOMAIN_CONTROL_OK)
+                return "libvirt is busy with that domain";
+        _cleanup_(timed_call_freep) TimedCall *timed =
+                timed_call_start(call_monitor, &(LibvirtCall){ .domain = domain });
+        return timed_call_wait(timed, now_monotonic() + ANSWER_USEC) ? NULL : "its QEMU does not answer";
+}
+
+/* Leaves in the list the domains whose QEMU answers. False if there were others. */
+static bool drop_stalled(virConnectPtr connection, ConfList *cut) {
+        bool ok = true;
+
+        for (size_t i = cut->n; i-- > 0;) {
+                virDomainPtr domain = virDomainLookupByName(connection, cut->words[i]);
+
+                if (!domain)
+                        continue;
+                const char *obstacle = find_obstacle(domain);
+                (void) virDomainFree(domain);
+                if (!obstacle)
+                        continue;
+                log_error("Cannot attach the channel of %s again yet: %s", cut->words[i], obstacle);
+                drop_domain(cut, i);
+                ok = false;
+        }
+        return ok;
+}
+
+static int repair(Transaction *t, const Domain *d, int probe) {
+        int r = is_cut(d->name) ? channel_device_reattach(t, d, probe) : 0;
+
         if (r > 0)
                 log_notice("%s: channel attached again", d->name);
         return r;
@@ -69,16 +104,18 @@ static bool repair_domain(virConnectPtr connection, const char *name, int probe)
         return ok;
 }
 
-static bool repair_all(const ConfList *cut, int probe) {
+static bool repair_all(ConfList *cut, int probe) {
         virConnectPtr connection = virConnectOpen("qemu:///system");
-        bool ok = true;
 
         if (!connection) {
                 log_error("Cannot attach the channel of %s again yet: %s", cut->words[0],
                         virGetLastErrorMessage());
                 return false;
         }
-        for (size_t i = 0; i < cut->n; i++)
+        bool ok = drop_stalled(connection, cut);
+        /* A QEMU that has just continued needs its second to reconnect. */
+        await_reconnection(cut);
+        for (size_t i = 0; i < cut->n && channel_probe_is_connected(probe); i++)
                 ok = repair_domain(connection, cut->words[i], probe) && ok;
         (void) virConnectClose(connection);
         return ok;
@@ -97,7 +134,7 @@ int verb_reattach(int argc, char *argv[]) {
                 if (probe == -ECONNREFUSED || probe == -ENOENT)
                         return EXIT_SUCCESS;
                 await_reconnection(&cut);
-                if (cut.n > 0 && channel_probe_is_connected(probe) && !repair_all(&cut, probe))
+                if (cut.n > 0 && !repair_all(&cut, probe))
                         return EXIT_FAILURE;
         }
         log_error("Channels keep being disconnected. See journalctl -u fence-virt-listen@serial.");

@@ -82,29 +82,14 @@ static bool is_unix_socket(const char *directory, const char *fd) {
                starts_with(protocol, "UNIX");
 }
 
-static int read_qemu_pid(const char *name, pid_t *ret) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), LIBVIRT_STATUS_DIR "/%s.pid", name);
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
-        return fd < 0 ? fd : process_read_pid(fd, ret);
-}
-
-bool domain_qemu_is_stalled(const char *name) {
-        _cleanup_close_ int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
-        ProcessStat s;
-        pid_t pid = 0;
-
-        return read_qemu_pid(name, &pid) >= 0 && process_stat(proc, pid, &s) >= 0 &&
-               (s.state == 'D' || s.state == 'T');
-}
-
 /* Uses pidfd_getfd(), because sock_diag does not show a connection that was made from another network namespace. */
 ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
         char path[PATH_MAX];
         pid_t pid = 0;
 
-        if (!c->live || geteuid() != 0 || read_qemu_pid(name, &pid) < 0)
+        (void) snprintf(path, sizeof(path), LIBVIRT_STATUS_DIR "/%s.pid", name);
+        _cleanup_close_ int pid_file = c->live && geteuid() == 0 ? open_readonly(AT_FDCWD, path, 0) : -1;
+        if (pid_file < 0 || process_read_pid(pid_file, &pid) < 0)
                 return LINK_UNKNOWN;
         _cleanup_close_ int process = pidfd_open(pid, 0);
         (void) snprintf(path, sizeof(path), "/proc/%d/fd", (int) pid);

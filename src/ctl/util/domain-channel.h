@@ -31,9 +31,6 @@ bool domain_channel_read_live(const char *name, char *const *bind_directories, D
  * libvirt does not know that. For qemu:///system only. */
 ChannelLink domain_channel_link(const char *name, const DomainChannel *c);
 
-/* True if the main thread of that QEMU is stopped, or waits for storage. It then neither reconnects nor answers libvirt. */
-bool domain_qemu_is_stalled(const char *name);
-
 /* True if the live channel has the form that `add` makes, and its socket is open to QEMU. If such a channel stays disconnected, it has to
  * be attached again: libvirt 9.0 does not pass <reconnect> to QEMU in a hot-plug, so any exit of the listener ends the connection for good. */
 bool domain_channel_can_reattach(const DomainChannel *c);
