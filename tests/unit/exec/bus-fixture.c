@@ -2,7 +2,7 @@
 
 #include "bus-fixture.h"
 
-#include <sys/wait.h>
+#include "workers.h"
 
 static int capture(const struct iovec *fields, int n, void *userdata) {
         Fixture *f = userdata;
@@ -127,8 +127,6 @@ void set_conf(Fixture *f, const char *lines) {
 }
 
 void fixture_end(Fixture *f) {
-        char command[96];
-
         sd_bus_flush_close_unref(f->bus);
         bus_server_free(f->server);
         executor_free(f->manager);
@@ -137,12 +135,7 @@ void fixture_end(Fixture *f) {
         safe_close(f->callbacks);
         safe_close(f->guest);
         safe_close(f->host);
-        /* A worker that is still starting would write to the directory during its removal. */
-        for (uint64_t end_usec = now_monotonic() + USEC_PER_SEC;
-                waitpid(-1, NULL, WNOHANG) >= 0 && now_monotonic() < end_usec;)
-                (void) usleep(1000);
-        (void) snprintf(command, sizeof(command), "rm -r %s", f->directory);
-        cr_assert_eq(system(command), 0);
+        remove_directory_of_workers(f->directory);
         free(f);
 }
 

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
 
 #include "backends/libvirt.h"
 #include "backends/query.h"
 #include "basic/text-file.h"
 #include "jobs.h"
 #include "scratch.h"
+#include "workers.h"
 
 #define VM1 "00000000-0000-4000-8000-000000000001"
 
@@ -104,20 +102,6 @@ Test(hypervisor, a_job_survives_when_all_idle_workers_have_stopped_unnoticed) {
         cr_expect_eq(first.event.result, WORKER_NOT_FOUND, "%s", first.event.message);
 }
 
-/* Kills all workers, and waits until they are dead. */
-static void kill_children(void) {
-        char path[64], pids[256] = "", *p = pids;
-        siginfo_t si;
-
-        (void) snprintf(path, sizeof(path), "/proc/self/task/%d/children", (int) getpid());
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-        cr_assert_gt(read(fd, pids, sizeof(pids) - 1), 0);
-        for (long pid; (pid = strtol(p, &p, 10)) > 0;) {
-                (void) kill((pid_t) pid, SIGKILL);
-                cr_assert_eq(waitid(P_PID, (id_t) pid, &si, WEXITED | WNOWAIT), 0);
-        }
-}
-
 Test(hypervisor, workers_that_died_while_they_were_idle_cost_a_job_nothing) {
         _cleanup_(backend_unrefp) Backend *h = start("fake:good", 4);
         Outcome o[4];
@@ -125,7 +109,7 @@ Test(hypervisor, workers_that_died_while_they_were_idle_cost_a_job_nothing) {
         for (size_t i = 0; i < ELEMENTSOF(o); i++)
                 ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o[i]);
         loop_until(event, o[0].n && o[1].n && o[2].n && o[3].n);
-        kill_children();
+        cr_assert_gt(kill_workers(), 0);
         ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o[0]);
         loop_until(event, o[0].n);
         cr_expect_eq(o[0].event.result, WORKER_FOUND, "%s", o[0].event.message);
@@ -190,7 +174,7 @@ static void recheck_set_up(void) {
 }
 
 static void recheck_tear_down(void) {
-        scratch_tear_down();
+        remove_directory_of_workers(scratch);
         tear_down();
 }
 

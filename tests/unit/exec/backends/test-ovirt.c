@@ -10,6 +10,7 @@
 #include "backends/remote.h"
 #include "fake-manager.h"
 #include "jobs.h"
+#include "workers.h"
 
 #define VM1        "00000000-0000-4000-8000-000000000001"
 #define DIES_EARLY "00000000-0000-4000-8000-000000000006" /* its first worker dies before the grant */
@@ -40,25 +41,10 @@ static void start(Fixture *f, const char *kind, uint64_t connect_timeout_usec) {
 }
 
 static void end(Fixture *f) {
-        char command[96];
-
         backend_unref(f->backend);
         sd_event_source_disable_unref(f->manager);
         sd_event_unref(f->event);
-        (void) snprintf(command, sizeof(command), "rm -r %s", f->directory);
-        cr_assert_eq(system(command), 0);
-}
-
-/* The PIDs of the remaining workers, or "". */
-static const char *children(void) {
-        static char pids[256];
-        char path[64];
-
-        (void) snprintf(path, sizeof(path), "/proc/self/task/%d/children", (int) getpid());
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-        memset(pids, 0, sizeof(pids));
-        cr_assert_geq(read(fd, pids, sizeof(pids) - 1), 0);
-        return pids;
+        remove_directory_of_workers(f->directory);
 }
 
 static off_t size_of_acts(const Fixture *f) {
@@ -125,11 +111,11 @@ Test(ovirt, a_request_cancelled_before_the_grant_changes_nothing) {
 
         start(&f, "good", LOOP_LIMIT_USEC);
         ask(f.backend, WORKER_JOB_ACT, WAITING, LOOP_LIMIT_USEC, &o);
-        loop_until(f.event, children()[0]);
+        loop_until(f.event, list_workers()[0]);
         task_cancel(o.job);
         (void) snprintf(go, sizeof(go), "%s/go", f.directory);
         close(open(go, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-        loop_until(f.event, !children()[0]);
+        loop_until(f.event, !list_workers()[0]);
         cr_expect_eq(size_of_acts(&f), 0);
         cr_expect_eq(o.n, 0);
         end(&f);

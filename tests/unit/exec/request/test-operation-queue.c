@@ -9,6 +9,7 @@
 #include "loop.h"
 #include "request/operation-queue.h"
 #include "worker/intent-log.h"
+#include "workers.h"
 
 #define VM1     "00000000-0000-4000-8000-000000000001"
 #define VM2     "00000000-0000-4000-8000-000000000002"
@@ -64,14 +65,11 @@ static void fixture_start(Fixture *f) {
 }
 
 static void fixture_end(Fixture *f) {
-        char command[96];
-
         operations_free(f->operations);
         audit_free(f->audit);
         backend_unref(f->hypervisor);
         sd_event_unref(f->event);
-        (void) snprintf(command, sizeof(command), "rm -r %s", f->directory);
-        cr_assert_eq(system(command), 0);
+        remove_directory_of_workers(f->directory);
 }
 
 static void touch_go(const Fixture *f) {
