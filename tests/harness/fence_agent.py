@@ -45,7 +45,7 @@ def leave_child():
     for number in range(1, 32):
         if number not in (signal.SIGKILL, signal.SIGSTOP, signal.SIGCHLD):
             signal.signal(number, signal.SIG_IGN)
-    time.sleep(60)
+    time.sleep(120)     # well after the 60 s that an agent's "off" gets
     change('late')
     os._exit(0)
 
