@@ -178,7 +178,7 @@ static bool is_domain_local(Libvirt *libvirt, virDomainPtr domain, const char *s
 Locations libvirt_locate_host(Libvirt *libvirt) {
         Locations locations = {};
 
-        if (is_system_qemu(libvirt) && libvirt->helper != HELPER_DESTROYING)
+        if (is_system_qemu(libvirt))
                 (void) ask_for_locations(libvirt, "", LOCATE_USEC / USEC_PER_MSEC, &locations);
         return locations;
 }
