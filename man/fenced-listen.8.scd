@@ -82,7 +82,9 @@ The distribution's agent cannot cancel a request, so the listener drops one that
 a request that may be that old, because it was unread behind the requests of fence-virt's agent. While the listener itself starts, a request can
 wait for 30 seconds more; if that start fails, the request is dropped.
 
-A refused request gets no reply. If the guest leaves a reply unread for 10 seconds, the listener closes the channel, and QEMU reconnects.
+A refused request gets no reply. If the guest leaves a reply unread for 10 seconds, the listener drops the requests behind it.
+fence-virt's agent discards such a reply later. The distribution's agent could take it for its next one, so for that agent the listener
+closes the channel, and QEMU reconnects.
 
 # LIMITS
 

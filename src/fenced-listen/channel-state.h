@@ -70,6 +70,7 @@ typedef struct ChannelState {
         uint64_t replied_usec; /* when COMMIT ended */
         uint64_t in_flight_usec; /* when the reply was last seen unread */
         uint64_t earliest_usec; /* of the next OPEN */
+        bool agent_flushes; /* a request has shown that the agent is not the distribution's */
 } ChannelState;
 
 typedef enum ChannelStep {
@@ -118,5 +119,9 @@ void channel_state_not_consumed(ChannelState *state, bool more, uint64_t now_use
 /* The time of the next timer event, or UINT64_MAX. */
 uint64_t channel_state_deadline(const ChannelState *state, const ListenerLimits *limits);
 
-/* True when the guest has not read a reply in time. The caller closes the channel. */
+/* True when the guest has not read a reply in time. */
 bool channel_state_is_late(const ChannelState *state, const ListenerLimits *limits, uint64_t now_usec);
+
+/* Gives up a late reply and the requests behind it. The caller discards the input. Returns false if the channel must be closed instead:
+ * only that takes the reply back, which the distribution's agent could take for its next one. */
+bool channel_state_give_up(ChannelState *state);

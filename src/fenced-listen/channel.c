@@ -300,6 +300,18 @@ static int on_io(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         return 0;
 }
 
+/* An agent that has timed out leaves its reply unread. The connection stays, because a hot-plugged channel may not come back. */
+static int give_up_reply(GuestChannel *channel) {
+        int queued;
+
+        if (!channel_state_give_up(&channel->state))
+                return -ETIMEDOUT;
+        if (ioctl(channel->fd, SIOCINQ, &queued) < 0 ||
+                setsockopt(channel->fd, SOL_SOCKET, SO_PEEK_OFF, &queued, sizeof(queued)) < 0)
+                return -errno;
+        return discard_peeked(channel, 0);
+}
+
 static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         GuestChannel *channel = userdata;
         ChannelState *state = &channel->state;
@@ -308,7 +320,9 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
 
         if (state->phase == CHANNEL_REPLY && !state->reply)
                 r = step_check_consumed(channel, false);
-        if (r < 0 || channel_state_is_late(state, limits_of(channel), now))
+        if (r >= 0 && channel_state_is_late(state, limits_of(channel), now))
+                r = give_up_reply(channel);
+        if (r < 0)
                 channel_close(&channel->slot);
         else
                 channel_run(channel, false);

@@ -270,6 +270,33 @@ Test(channel_state, times_out_an_unread_reply) {
         channel_state_clear(&e);
 }
 
+Test(channel_state, gives_up_a_reply_only_for_an_agent_that_flushes) {
+        static const struct {
+                uint8_t seqno[4];
+                bool stays;
+        } table[] = {
+                { { 0x3f, 0x42, 0x0f, 0 }, false }, /* 999999 */
+                { { 0, 0x0f, 0x42, 0x3f }, false },
+                { { 0x40, 0x42, 0x0f, 0 }, true },
+                { { 0x9a, 0x11, 0xe3, 0x57 }, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                Request r = { .action = ACTION_NULL };
+                ChannelState e = {};
+                Frame f;
+
+                memcpy(r.seqno, table[i].seqno, sizeof(r.seqno));
+                cr_assert_eq(wire_encode_serial(&r, f.bytes), 0);
+                cr_assert_not(channel_state_request(&e, f.bytes, &limits, NOW));
+                for (uint8_t round = 0; round < 2; round++) {
+                        cr_assert_not(request(&e, ACTION_OFF, round, NOW));
+                        cr_expect_eq(channel_state_give_up(&e), table[i].stays, "%zu", i);
+                        cr_expect_eq(e.has_next, !table[i].stays, "%zu", i);
+                }
+        }
+}
+
 Test(channel_state, a_queued_request_keeps_the_time_of_its_arrival) {
         ChannelState e = in(CHANNEL_OPEN, ACTION_OFF, 1);
 

@@ -350,7 +350,7 @@ Test(channel, stops_reading_while_the_reply_is_unread) {
         teardown(&f);
 }
 
-Test(channel, closes_when_the_reply_is_never_read) {
+Test(channel, closes_when_the_agent_of_the_distribution_never_reads_the_reply) {
         static const char *const targets[] = { "vm", "list" };
         ListenerOptions o = { .limits = LIMITS_DEFAULT };
         Fixture f;
@@ -364,6 +364,33 @@ Test(channel, closes_when_the_reply_is_never_read) {
                 cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1);
                 expect_success(channel(&f), 2);
         }
+        teardown(&f);
+}
+
+Test(channel, stays_connected_and_drops_queued_requests_when_our_agent_never_reads_the_reply) {
+        const Request request = {
+                .action = ACTION_STATUS, .target = "vm", .seqno = { 1, 0x80, 0x80, 0x80 }
+        };
+        ListenerOptions o = { .limits = LIMITS_DEFAULT };
+        uint8_t frame[WIRE_SERIAL_SIZE];
+        int fd, unread;
+        Fixture f;
+
+        o.limits.write_usec = USEC_PER_SEC;
+        setup_with(&f, &o);
+        fd = channel(&f);
+        cr_assert_eq(wire_encode_serial(&request, frame), 0);
+        guest_send(fd, frame, sizeof(frame));
+        expect_events(&f, "cOC");
+        expect_bytes(fd);
+        ask(fd, "vm", 2);
+        do
+                cr_assert_eq(ioctl(fd, SIOCOUTQ, &unread), 0);
+        while (unread > 0);
+        expect_reply(fd, 1);
+        expect_success(fd, 3);
+        expect_events(&f, "OC");
+        fake_executor_expect_nothing(&f.executor);
         teardown(&f);
 }
 
