@@ -183,13 +183,18 @@ Locations libvirt_locate_host(Libvirt *libvirt) {
         return locations;
 }
 
+/* As a transient domain does when it stops. */
+static bool has_vanished(virDomainPtr domain) {
+        return virDomainIsPersistent(domain) < 0 && libvirt_error_code() == VIR_ERR_NO_DOMAIN;
+}
+
 /* The worker resolves the paths itself. fenced-change is asked about a domain only if that does not show its disks to be local. */
 bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const StorageHost *host) {
         _cleanup_free_ char *stored = stored_definition(libvirt, domain);
         char why[STORAGE_WHY_SIZE];
 
         return !(host->locations->data && is_domain_local(libvirt, domain, stored, *host, why)) &&
-               !is_domain_local(libvirt, domain, stored, (StorageHost){}, why);
+               !is_domain_local(libvirt, domain, stored, (StorageHost){}, why) && !has_vanished(domain);
 }
 
 /* A guest that was saved may have been restored anywhere. */
