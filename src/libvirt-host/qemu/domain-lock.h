@@ -27,6 +27,9 @@ bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
  * queued behind a script for any other domain. */
 bool qemu_may_delay_start(void);
 
+/* True if libvirt waits for a program that has started by until_usec (CLOCK_BOOTTIME), and may be what a hook script has executed. */
+bool qemu_may_wait_for_unnamed_hook(uint64_t until_usec);
+
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);
 /* The PID of one of the domain's HOOKS_AFTER_STOP that an earlier daemon has left running, or 0. It holds no lock, but would take away what
