@@ -70,6 +70,8 @@ static void on_shared_listed(const QueryResult *result, void *userdata) {
         LoadCheck *check = userdata;
 
         check->shared_query = NULL;
+        if (result->n_answered < result->n_asked)
+                return;
         list_names(result->records, result->n_records, is_member, check, check->on_shared_storage,
                 sizeof(check->on_shared_storage));
         if (check->on_shared_storage[0])
@@ -96,10 +98,11 @@ void load_check_start(LoadCheck *check) {
                 .deadline_usec = event_now(dispatcher->event) + settings->operation_timeout_usec };
 
         load_check_done(check);
-        check->on_shared_storage[0] = '\0';
         if (disks_matter && (has_groups || settings->policy_default == POLICY_DEFAULT_ALLOW))
                 (void) query_new(&dispatcher->backends, &request, false, on_shared_listed, check,
                         &check->shared_query);
+        else
+                check->on_shared_storage[0] = '\0';
 
         request.kind = WORKER_JOB_LIST;
         request.labels = request.labels && has_never;
