@@ -46,22 +46,30 @@ static void await_reconnection(ConfList *cut) {
                                 drop_domain(cut, i);
 }
 
-/* A harmless call that needs QEMU's main loop, also for a domain without disks. */
-static int call_monitor(LibvirtCall *call) {
+/* The first call is harmless and needs QEMU's main loop, also for a domain without disks. */
+static int call_monitor_and_get_job(LibvirtCall *call) {
         virDomainBlockStatsStruct stats;
 
-        return virDomainBlockStats(call->domain, "", &stats, sizeof(stats));
+        (void) virDomainBlockStats(call->domain, "", &stats, sizeof(stats));
+        return call_get_job_operation(call);
 }
 
 /* Returns why the domain has to wait, or NULL. A stalled QEMU may still reconnect, and its unplug would delay the other domains. */
 static const char *find_obstacle(virDomainPtr domain) {
+        static const char busy[] = "libvirt is busy with that domain";
         virDomainControlInfo control;
 
         if (virDomainGetControlInfo(domain, &control, 0) < 0 || control.state != VIR_DOMAIN_CONTROL_OK)
-                return "libvirt is busy with that domain";
+                return busy;
         _cleanup_(timed_call_freep) TimedCall *timed =
-                timed_call_start(call_monitor, &(LibvirtCall){ .domain = domain });
-        return timed_call_wait(timed, now_monotonic() + ANSWER_USEC) ? NULL : "its QEMU does not answer";
+                timed_call_start(call_monitor_and_get_job, &(LibvirtCall){ .domain = domain });
+        const LibvirtCall *job = timed_call_wait(timed, now_monotonic() + ANSWER_USEC);
+        if (!job)
+                return "its QEMU does not answer";
+        /* An unplug would wait for a migration, a dump or a snapshot, but not for a backup. */
+        return job->value > VIR_DOMAIN_JOB_OPERATION_UNKNOWN && job->value != VIR_DOMAIN_JOB_OPERATION_BACKUP
+                       ? busy
+                       : NULL;
 }
 
 /* Leaves in the list the domains whose QEMU answers. False if there were others. */

@@ -10,7 +10,6 @@
 #include "util/libvirt-file.h"
 
 #include <dirent.h>
-#include <grp.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
@@ -118,6 +117,6 @@ bool domain_channel_can_reattach(const DomainChannel *c) {
                 return false;
         if (stat(state_dir_path(DIR_SOCKETS), &directory) < 0 || !(directory.st_mode & S_IXOTH))
                 return false;
-        const struct group *qemu = getgrnam(QEMU_GROUP);
-        return S_ISSOCK(st.st_mode) && st.st_mode & (qemu && qemu->gr_gid == st.st_gid ? S_IWGRP : S_IWOTH);
+        /* The group does not matter: a QEMU of another one is admitted by an ACL. */
+        return S_ISSOCK(st.st_mode) && st.st_mode & (S_IWGRP | S_IWOTH);
 }
