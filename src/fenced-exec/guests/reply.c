@@ -39,7 +39,8 @@ int reply_list(ReplyFraming framing, const Record *records, size_t n, uint8_t **
                 if (r < 0)
                         return r;
         }
-        put_byte(framing, REPLY_SUCCESS, bytes + size - around);
+        /* On a channel, the distribution's agent ignores this byte, but takes that of an abandoned list for its next reply. */
+        put_byte(framing, framing == REPLY_SERIAL ? REPLY_FAILURE : REPLY_SUCCESS, bytes + size - around);
         *ret = TAKE(bytes, NULL);
         *ret_size = size;
         return 0;

@@ -81,6 +81,8 @@ Test(reply, a_list_is_byte_for_byte_what_the_real_host_sent_without_its_leaks) {
                                 wire_decode_record(expected + before + j * WIRE_RECORD_SIZE, records + j),
                                 1);
                 without_leaks(expected + before, n);
+                if (v->serial) /* a stale end must not read as a success */
+                        expected[v->size - 1] = REPLY_FAILURE;
                 cr_assert_eq(
                         reply_list(v->serial ? REPLY_SERIAL : REPLY_STREAM, records, n, &bytes, &size), 0);
                 cr_assert_eq(size, v->size, "%s", v->name);
