@@ -52,6 +52,15 @@ static uint8_t make_flags(const RequestSpec *spec) {
                        : 0;
 }
 
+int request_make_seqno(uint8_t ret[static 4]) {
+        int r;
+
+        do
+                r = random_bytes(ret, 4);
+        while (r >= 0 && wire_seqno_may_be_clock(ret));
+        return r;
+}
+
 int request_build(const RequestSpec *spec, Request *ret) {
         Request request = { .action = spec->action, .hash = spec->options->hash, .flags = make_flags(spec) };
         int r = make_target(spec, request.target);
@@ -65,7 +74,7 @@ int request_build(const RequestSpec *spec, Request *ret) {
         if (spec->seqno)
                 memcpy(request.seqno, spec->seqno, sizeof(request.seqno));
         else
-                r = random_bytes(request.seqno, sizeof(request.seqno));
+                r = request_make_seqno(request.seqno);
         if (r < 0)
                 return r;
         *ret = request;

@@ -23,6 +23,9 @@ typedef struct RequestSpec {
 int request_build_packet(const RequestSpec *spec, const Request *request, WireKind kind,
         uint8_t ret[static WIRE_PACKET_SIZE]);
 
+/* A random sequence number. */
+int request_make_seqno(uint8_t ret[static 4]);
+
 /* Fills in the transport-independent fields. With a key, offers FX2; an FX2-only key overrides the hash option. */
 int request_build(const RequestSpec *spec, Request *ret);
 

@@ -140,7 +140,7 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
                 uint64_t began = now_monotonic();
 
                 if (fresh)
-                        again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
+                        again.seqno = request_make_seqno(seqno) < 0 ? NULL : seqno;
                 if (fresh && again.seqno)
                         announce_node(t, &again);
                 if (fresh && again.seqno && has_report(spec))

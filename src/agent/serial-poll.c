@@ -45,7 +45,7 @@ static int poll_host(const RequestSpec *spec, uint64_t deadline) {
         if (serial_device_open(spec->options, deadline, &d) < 0)
                 return REPLY_PENDING;
         uint64_t until = deadline_within(deadline, POLL_REPLY_USEC);
-        if (random_bytes(seqno, sizeof(seqno)) < 0 || serial_make_frame(&null, frame) < 0 ||
+        if (request_make_seqno(seqno) < 0 || serial_make_frame(&null, frame) < 0 ||
                 io_write(d.fd, frame, sizeof(frame), until) < 0 ||
                 read_poll_reply(d.fd, seqno, until, &code) < 0)
                 return -EIO;

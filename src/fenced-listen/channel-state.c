@@ -2,8 +2,6 @@
 
 #include "channel-state.h"
 
-#include <endian.h>
-
 static bool may_begin_frame(const uint8_t *bytes, size_t n) {
         static const uint8_t magic[4] = { 0x61, 0x62, 0x62, 0x61 };
 
@@ -67,16 +65,6 @@ static Action frame_action(const uint8_t frame[static WIRE_SERIAL_SIZE]) {
         return request.action;
 }
 
-/* The distribution's agent uses the microseconds of its clock as the sequence number. Ours is random. */
-static bool frame_may_be_of_distribution(const uint8_t frame[static WIRE_SERIAL_SIZE]) {
-        Request request = {};
-        uint32_t number;
-
-        (void) wire_decode_serial(frame, &request);
-        memcpy(&number, request.seqno, sizeof(number));
-        return le32toh(number) < USEC_PER_SEC || be32toh(number) < USEC_PER_SEC;
-}
-
 /* --- the state machine --- */
 
 static void drop_reply(ChannelState *state) {
@@ -138,7 +126,6 @@ bool channel_state_request(ChannelState *state, const uint8_t frame[static WIRE_
         const ListenerLimits *limits, uint64_t now_usec) {
         bool committed = state->phase == CHANNEL_COMMIT;
 
-        state->agent_flushes |= !frame_may_be_of_distribution(frame);
         if (!TAKE(state->has_backlog, true))
                 state->arrival_usec = now_usec;
         state->has_next = false; /* the guest has abandoned the queued request */
@@ -230,9 +217,9 @@ bool channel_state_is_late(const ChannelState *state, const ListenerLimits *limi
 }
 
 bool channel_state_give_up(ChannelState *state) {
-        if (!state->agent_flushes)
-                return false;
+        Request request = {};
+
+        (void) wire_decode_serial(state->request, &request);
         channel_state_clear(state);
-        state->agent_flushes = true;
-        return true;
+        return !wire_seqno_may_be_clock(request.seqno);
 }

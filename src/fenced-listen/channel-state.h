@@ -70,7 +70,6 @@ typedef struct ChannelState {
         uint64_t replied_usec; /* when COMMIT ended */
         uint64_t in_flight_usec; /* when the reply was last seen unread */
         uint64_t earliest_usec; /* of the next OPEN */
-        bool agent_flushes; /* a request has shown that the agent is not the distribution's */
 } ChannelState;
 
 typedef enum ChannelStep {

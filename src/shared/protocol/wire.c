@@ -2,6 +2,7 @@
 
 #include "protocol/wire.h"
 
+#include <endian.h>
 #include <sys/socket.h>
 
 /* The 176-byte packet */
@@ -170,6 +171,13 @@ int wire_encode_serial(const Request *request, uint8_t ret[static WIRE_SERIAL_SI
                 return -EINVAL;
         memcpy(ret, frame, sizeof(frame));
         return 0;
+}
+
+bool wire_seqno_may_be_clock(const uint8_t seqno[static 4]) {
+        uint32_t number;
+
+        memcpy(&number, seqno, sizeof(number));
+        return le32toh(number) < USEC_PER_SEC || be32toh(number) < USEC_PER_SEC;
 }
 
 void wire_encode_serial_reply(Reply reply, uint8_t ret[static WIRE_SERIAL_REPLY_SIZE]) {

@@ -91,6 +91,9 @@ bool wire_is_unsigned(const uint8_t packet[static WIRE_PACKET_SIZE]);
 int wire_decode_serial(const uint8_t frame[static WIRE_SERIAL_SIZE], Request *ret);
 int wire_encode_serial(const Request *r, uint8_t ret[static WIRE_SERIAL_SIZE]);
 
+/* The distribution's agent sends the microseconds of its clock as the sequence number. Ours avoids those values. */
+bool wire_seqno_may_be_clock(const uint8_t seqno[static 4]);
+
 void wire_encode_serial_reply(Reply reply, uint8_t ret[static WIRE_SERIAL_REPLY_SIZE]);
 int wire_decode_serial_reply(const uint8_t bytes[static WIRE_SERIAL_REPLY_SIZE], uint8_t *ret);
 

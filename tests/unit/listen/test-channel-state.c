@@ -289,11 +289,10 @@ Test(channel_state, gives_up_a_reply_only_for_an_agent_that_flushes) {
                 memcpy(r.seqno, table[i].seqno, sizeof(r.seqno));
                 cr_assert_eq(wire_encode_serial(&r, f.bytes), 0);
                 cr_assert_not(channel_state_request(&e, f.bytes, &limits, NOW));
-                for (uint8_t round = 0; round < 2; round++) {
-                        cr_assert_not(request(&e, ACTION_OFF, round, NOW));
-                        cr_expect_eq(channel_state_give_up(&e), table[i].stays, "%zu", i);
-                        cr_expect_eq(e.has_next, !table[i].stays, "%zu", i);
-                }
+                cr_assert_eq(channel_state_step(&e, NOW), CHANNEL_CALL_OPEN);
+                cr_assert_not(request(&e, ACTION_OFF, 1, NOW));
+                cr_expect_eq(channel_state_give_up(&e), table[i].stays, "%zu", i);
+                cr_expect_not(e.has_next, "%zu", i);
         }
 }
 
