@@ -182,7 +182,7 @@ static int find_domain(Libvirt *libvirt, Job *job, DefinitionMatch match, virDom
         bool stuck = false;
 
         if (job->input.domain[0])
-                expected = silence_look_up(libvirt, job, virDomainLookupByUUIDString, job->input.domain);
+                expected = silence_look_up(libvirt, virDomainLookupByUUIDString, job->input.domain);
         if (expected && virDomainIsActive(expected) == 1 &&
                 domain_matches(libvirt, job, expected, match, &stuck)) {
                 *ret = TAKE(expected, NULL);

@@ -87,8 +87,8 @@ static void fill_details(Libvirt *libvirt, const Job *job, virDomainPtr domain, 
 }
 
 /* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
-static DomainList list_if_needed(Libvirt *libvirt, const Job *job, bool needed, unsigned flags) {
-        return needed ? silence_list(libvirt, job, flags) : (DomainList){};
+static DomainList list_if_needed(Libvirt *libvirt, bool needed, unsigned flags) {
+        return needed ? silence_list(libvirt, flags) : (DomainList){};
 }
 
 /* The record of this domain in the job's sorted list, or NULL. */
@@ -177,7 +177,7 @@ static int list_records(Libvirt *libvirt, Job *job, const StorageHost *only_shar
         bool needs_transient = job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
         _cleanup_(domain_list_done) DomainList before =
-                list_if_needed(libvirt, job, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+                list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
         _cleanup_(domain_list_done) DomainList after = {}, saved = {};
         int r = libvirt_list_domains(libvirt, job, 0), n = libvirt->listed.n;
         WorkerRecord *records;
@@ -194,9 +194,9 @@ static int list_records(Libvirt *libvirt, Job *job, const StorageHost *only_shar
                         fill_record(libvirt->listed.domains[i], records + n_used))
                         fill_details(libvirt, job, libvirt->listed.domains[i], &records[n_used++]);
         qsort(records, n_used, sizeof(*records), compare_records);
-        after = list_if_needed(libvirt, job, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        after = list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
         saved = list_if_needed(
-                libvirt, job, job->input.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+                libvirt, job->input.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
         if (saved.n < 0)
                 return libvirt_fail(libvirt, job, "Cannot list the saved domains");
         mark_transient(job, n_used, &before);

@@ -9,7 +9,7 @@
 
 int libvirt_lookup(Libvirt *libvirt, Job *job, virDomainPtr (*lookup)(virConnectPtr, const char *),
         const char *text, virDomainPtr *ret) {
-        virDomainPtr domain = silence_look_up(libvirt, job, lookup, text);
+        virDomainPtr domain = silence_look_up(libvirt, lookup, text);
 
         if (!domain && libvirt_error_code() == VIR_ERR_NO_DOMAIN)
                 return 0;
@@ -24,7 +24,7 @@ int libvirt_lookup_target(Libvirt *libvirt, Job *job, virDomainPtr *ret) {
 }
 
 int libvirt_list_domains(Libvirt *libvirt, Job *job, unsigned flags) {
-        libvirt->listed = silence_list(libvirt, job, flags);
+        libvirt->listed = silence_list(libvirt, flags);
         return libvirt->listed.n < 0 ? libvirt_fail(libvirt, job, "Cannot list the domains") : 0;
 }
 

@@ -13,6 +13,7 @@
 #include "libvirt/reports.h"
 #include "protocol/wire.h"
 #include "qemu/domain-lock.h"
+#include "qemu/hook-state.h"
 #include "state/files.h"
 
 #include <stdio.h>
@@ -21,7 +22,7 @@
 #define ANY_CALL    "any"
 #define CONNECTING  "daemon"
 #define HOOK        "hook" /* exists from a call that was cut off until no hook runs */
-#define LOCKED      "locked." /* before a domain's file: a lookup of it was cut off. For "", a list */
+#define LIST        "list" /* a list that libvirt had received was cut off */
 #define RECENT_USEC (5 * USEC_PER_SEC)
 
 /* Domains share the files, so that their number is limited. */
@@ -98,72 +99,78 @@ static void find_name(
                 (void) snprintf(name, DOMAIN_NAME_SIZE, "%s", known);
 }
 
-static const char *lock_file_of(const char *domain, char ret[static FILE_SIZE]) {
-        (void) snprintf(
-                ret, FILE_SIZE, LOCKED "%s", domain[0] ? file_of(domain, (char[FILE_SIZE]){}) : "any");
-        return ret;
+static void await_named_hook(Libvirt *libvirt, const char *domain) {
+        bool is_suspected = any_hook_may_hang();
+        char name[DOMAIN_NAME_SIZE];
+
+        COPY_STRING(name, domain);
+        if (wire_is_uuid(domain))
+                find_name(libvirt, domain, is_suspected && state_exists(DIR_SILENT, HOOK), name);
+        if (!is_suspected && !may_be_released(name))
+                return;
+        const QemuDomain qemu = qemu_domain(name, "");
+        while (!call_limit_is_exceeded() && qemu_waits_for_hook(&qemu, HOOKS_ALL))
+                sleep_usec(HOOK_POLL_USEC);
 }
 
-/* A script that ends in "exec" has lost its arguments. It may be that of any domain that we have killed. For another domain, it shows only
- * by a call that was cut off while it ran. */
-static void await_unnamed_hook(const char *domain, bool is_killed) {
-        char buffer[FILE_SIZE];
-        const char *file = lock_file_of(domain, buffer);
-        uint64_t latest_usec = is_killed ? UINT64_MAX : state_time(DIR_SILENT, file);
+static bool is_meant(Libvirt *libvirt, const char *uuid, const char *domain) {
+        char name[DOMAIN_NAME_SIZE] = "";
+
+        if (!domain[0] || uuid_equal(uuid, domain))
+                return true;
+        find_name(libvirt, uuid, state_exists(DIR_SILENT, HOOK), name);
+        return streq(name, domain);
+}
+
+/* A script that ends in "exec" has lost its arguments. But our hook runs after it, and so shows whose "release" has not ended. */
+static void await_release(Libvirt *libvirt, const char *domain) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_HOOK_RUN);
+
+        for (const char *uuid; (uuid = hook_next_cleanup(&listing));) {
+                if (!is_meant(libvirt, uuid, domain))
+                        continue;
+                while (!call_limit_is_exceeded() && hook_sees_cleanup(uuid) && qemu_daemon_has_child())
+                        sleep_usec(HOOK_POLL_USEC);
+        }
+}
+
+/* Such a script for another operation shows only by a list that was cut off while it ran. */
+static void await_unnamed_hook(void) {
+        uint64_t cut_usec = state_time(DIR_SILENT, LIST);
         uint64_t boot_usec = clock_usec(CLOCK_REALTIME) - clock_usec(CLOCK_BOOTTIME);
 
-        if (latest_usec == 0)
+        if (cut_usec == 0)
                 return;
-        while (latest_usec > boot_usec && qemu_may_wait_for_unnamed_hook(latest_usec - boot_usec)) {
+        while (cut_usec > boot_usec && qemu_may_wait_for_unnamed_hook(cut_usec - boot_usec)) {
                 if (call_limit_is_exceeded())
                         return;
                 sleep_usec(HOOK_POLL_USEC);
         }
-        (void) state_remove(DIR_SILENT, file);
+        (void) state_remove(DIR_SILENT, LIST);
 }
 
-/* Returns true if the call that follows goes to the local daemon. */
-static bool await_hook(Libvirt *libvirt, const Job *job, const char *domain) {
-        char name[DOMAIN_NAME_SIZE];
-
-        if (libvirt->proof_method != PROOF_BY_PIDFD)
-                return false;
-        bool is_suspected = any_hook_may_hang();
-        COPY_STRING(name, domain);
-        if (wire_is_uuid(domain))
-                find_name(libvirt, domain, is_suspected && state_exists(DIR_SILENT, HOOK), name);
-        bool is_killed = may_be_released(name);
-        const QemuDomain qemu = qemu_domain(name, "");
-        while ((is_suspected || is_killed) && !call_limit_is_exceeded() &&
-                qemu_waits_for_hook(&qemu, HOOKS_ALL))
-                sleep_usec(HOOK_POLL_USEC);
-        /* Such a hook may be another domain's, and must not delay a fence or its restart. */
-        if (job->input.kind != WORKER_JOB_ACT && job->input.kind != WORKER_JOB_FINISH)
-                await_unnamed_hook(domain, is_killed);
-        return !call_limit_is_exceeded();
+virDomainPtr silence_look_up(
+        Libvirt *libvirt, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *domain) {
+        if (libvirt->proof_method == PROOF_BY_PIDFD) {
+                await_named_hook(libvirt, domain);
+                await_release(libvirt, domain);
+        }
+        return lookup(libvirt->connection, domain);
 }
 
-static void record_lock(const char *domain) {
-        (void) state_touch(DIR_SILENT, lock_file_of(domain, (char[FILE_SIZE]){}), 0);
-}
-
-virDomainPtr silence_look_up(Libvirt *libvirt, const Job *job,
-        virDomainPtr (*lookup)(virConnectPtr, const char *), const char *domain) {
-        bool is_sent = await_hook(libvirt, job, domain);
-        virDomainPtr found = lookup(libvirt->connection, domain);
-
-        if (is_sent && call_limit_is_exceeded())
-                record_lock(domain);
-        return found;
-}
-
-DomainList silence_list(Libvirt *libvirt, const Job *job, unsigned flags) {
-        bool is_sent = await_hook(libvirt, job, "");
+DomainList silence_list(Libvirt *libvirt, unsigned flags) {
+        bool is_local = libvirt->proof_method == PROOF_BY_PIDFD;
         DomainList list = {};
 
+        if (is_local) {
+                await_named_hook(libvirt, "");
+                await_release(libvirt, "");
+                await_unnamed_hook();
+        }
+        bool is_sent = is_local && !call_limit_is_exceeded();
         list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
         if (is_sent && call_limit_is_exceeded())
-                record_lock("");
+                (void) state_touch(DIR_SILENT, LIST, 0);
         return list;
 }
 

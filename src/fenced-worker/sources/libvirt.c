@@ -130,7 +130,7 @@ static Lookup lookup_of_error(Observer *o, const char *what) {
 }
 
 static Lookup look_up(Observer *o, virDomainPtr (*lookup)(virConnectPtr, const char *), virDomainPtr *ret) {
-        *ret = silence_look_up(o->libvirt, o->job, lookup, o->text);
+        *ret = silence_look_up(o->libvirt, lookup, o->text);
         return *ret ? LOOKUP_FOUND : lookup_of_error(o, "Cannot look up the domain");
 }
 

@@ -27,6 +27,8 @@ bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
  * queued behind a script for any other domain. */
 bool qemu_may_delay_start(void);
 
+/* True if libvirt waits for any program. */
+bool qemu_daemon_has_child(void);
 /* True if libvirt waits for a program that has started by until_usec (CLOCK_BOOTTIME), and may be what a hook script has executed. */
 bool qemu_may_wait_for_unnamed_hook(uint64_t until_usec);
 

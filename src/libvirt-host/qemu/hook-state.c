@@ -331,10 +331,11 @@ HookJobFile hook_job_file(const char *uuid) {
         return file;
 }
 
-enum { CLEANUP_NAME_SIZE = sizeof("cleanup-") + WIRE_UUID_SIZE };
+#define CLEANUP_PREFIX "cleanup-"
+enum { CLEANUP_NAME_SIZE = sizeof(CLEANUP_PREFIX) + WIRE_UUID_SIZE };
 
 static const char *cleanup_name(const char *uuid, char ret[static CLEANUP_NAME_SIZE]) {
-        (void) snprintf(ret, CLEANUP_NAME_SIZE, "cleanup-%.36s", uuid);
+        (void) snprintf(ret, CLEANUP_NAME_SIZE, CLEANUP_PREFIX "%.36s", uuid);
         return ret;
 }
 
@@ -350,4 +351,11 @@ bool hook_sees_cleanup(const char *uuid) {
 
         return usec > file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH) && usec <= clock_usec(CLOCK_REALTIME) &&
                hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
+}
+
+const char *hook_next_cleanup(StateListing *listing) {
+        for (const char *name; (name = state_next(listing));)
+                if (starts_with(name, CLEANUP_PREFIX) && hook_sees_cleanup(name + strlen(CLEANUP_PREFIX)))
+                        return name + strlen(CLEANUP_PREFIX);
+        return NULL;
 }

@@ -9,7 +9,7 @@
  * /etc/libvirt may be closed to all but root. Other users read the report of fence-virt-hook-watch.service. */
 
 #include "protocol/wire.h"
-#include "state/directories.h"
+#include "state/files.h"
 
 #include <limits.h>
 #include <sys/types.h>
@@ -32,6 +32,8 @@ HookJobFile hook_job_file(const char *uuid);
  * meanwhile. */
 int hook_note_cleanup(const char *uuid, bool is_running);
 bool hook_sees_cleanup(const char *uuid);
+/* The next such UUID in a listing of DIR_HOOK_RUN, or NULL. */
+const char *hook_next_cleanup(StateListing *listing);
 
 typedef struct HookPaths {
         const char *script,
