@@ -248,9 +248,8 @@ static int detach(Transaction *t, const Domain *d, unsigned where, const char *x
         if (r <= 0)
                 return r < 0 ? r : 1;
         if (virDomainDetachDeviceFlags(d->handle, device, where) < 0)
-                return transaction_fail(t,
-                        "Cannot remove the channel of %s: %s. To keep it, use --no-channel", d->name,
-                        virGetLastErrorMessage());
+                return transaction_fail(t, "Cannot remove the channel of %s: %s%s", d->name,
+                        virGetLastErrorMessage(), t->is_quiet ? "" : ". To keep it, use --no-channel");
         transaction_on_undo(t, (Undo){ .run = undo_detach,
                                        .object = d->handle,
                                        .text = TAKE(device, NULL),

@@ -93,8 +93,13 @@ static bool drop_stalled(virConnectPtr connection, ConfList *cut) {
 }
 
 static int repair(Transaction *t, const Domain *d, int probe) {
-        int r = is_cut(d->name) ? channel_device_reattach(t, d, probe) : 0;
-
+        if (!is_cut(d->name))
+                return 0;
+        const char *obstacle = find_obstacle(d->handle); /* it may be new */
+        if (obstacle)
+                return transaction_fail(
+                        t, "Cannot attach the channel of %s again yet: %s", d->name, obstacle);
+        int r = channel_device_reattach(t, d, probe);
         if (r > 0)
                 log_notice("%s: channel attached again", d->name);
         return r;
