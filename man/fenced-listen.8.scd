@@ -84,7 +84,8 @@ wait for 30 seconds more; if that start fails, the request is dropped.
 
 A refused request gets no reply. If the guest leaves a reply unread for 10 seconds, the listener drops the requests behind it.
 fence-virt's agent discards such a reply later. The distribution's agent could take it for its next one, so for that agent the listener
-closes the channel, and QEMU reconnects.
+closes the channel, and QEMU reconnects. Until then, that agent takes a name or UUID that ends in _abba_, in a list that it has abandoned,
+for a success. Use fence-virt's agent with such domains.
 
 # LIMITS
 

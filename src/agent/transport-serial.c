@@ -267,14 +267,19 @@ static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyPa
         return r;
 }
 
+/* The distribution's agent would take a part of a late list for its next reply. */
+static bool needs_cancel(Action action) {
+        return action_changes_power(action) || action == ACTION_LIST;
+}
+
 static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         RetryClass retry = RETRY_DISCONNECTED;
         int r = synchronise(s, spec, ret->may_be_pending ? EXTENSION_ANNOUNCE_POLLS : EXTENSION_ANNOUNCE);
 
         if (r >= 0) {
                 retry = RETRY_IN_DOUBT; /* fence_virtd would not detect a duplicate */
-                r = action_changes_power(spec->action) ? exchange_or_cancel(s, spec, ret)
-                                                       : exchange_request(s, spec, ret);
+                r = needs_cancel(spec->action) ? exchange_or_cancel(s, spec, ret)
+                                               : exchange_request(s, spec, ret);
         }
         if (r < 0)
                 fail_session(s, spec, r, ret);
