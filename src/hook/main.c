@@ -240,7 +240,7 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
-        (void) hook_note_cleanup(channels.uuid, streq(phase->operation, "stopped"));
+        (void) hook_note_cleanup(name, channels.uuid, streq(phase->operation, "stopped"));
         update_disks(name, channels.uuid, phase);
         r = phase->record ? phase->record(name, channels.uuid) : log_marker_error(name, recorded);
         if (!is_prepare)

@@ -181,8 +181,10 @@ static int find_domain(Libvirt *libvirt, Job *job, DefinitionMatch match, virDom
         _cleanup_domain_ virDomainPtr expected = NULL;
         bool stuck = false;
 
-        if (job->input.domain[0])
-                expected = silence_look_up(libvirt, virDomainLookupByUUIDString, job->input.domain);
+        if (job->input.domain[0]) {
+                silence_await_hook(libvirt, job->input.domain);
+                expected = virDomainLookupByUUIDString(libvirt->connection, job->input.domain);
+        }
         if (expected && virDomainIsActive(expected) == 1 &&
                 domain_matches(libvirt, job, expected, match, &stuck)) {
                 *ret = TAKE(expected, NULL);

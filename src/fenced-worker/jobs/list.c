@@ -88,7 +88,13 @@ static void fill_details(Libvirt *libvirt, const Job *job, virDomainPtr domain, 
 
 /* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
 static DomainList list_if_needed(Libvirt *libvirt, bool needed, unsigned flags) {
-        return needed ? silence_list(libvirt, flags) : (DomainList){};
+        DomainList list = {};
+
+        if (!needed)
+                return list;
+        silence_await_hook(libvirt, "");
+        list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
+        return list;
 }
 
 /* The record of this domain in the job's sorted list, or NULL. */

@@ -6,7 +6,7 @@
 #include "libvirt/connection.h"
 
 /* False if the clean-up is still pending at the deadline. libvirt then blocks on the domain, or reports it as running. The hooks that end
- * the clean-up are left to silence_look_up(). */
+ * the clean-up are left to silence_await_hook(). */
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec);
 /* For the domain of an ACT job: true once libvirt answers, and is ready to start it. Connects, unless that fails until the deadline. */
 bool cleanup_await_libvirt(Libvirt *libvirt, Job *job, uint64_t deadline_usec);

@@ -9,8 +9,8 @@
 
 int libvirt_lookup(Libvirt *libvirt, Job *job, virDomainPtr (*lookup)(virConnectPtr, const char *),
         const char *text, virDomainPtr *ret) {
-        virDomainPtr domain = silence_look_up(libvirt, lookup, text);
-
+        silence_await_hook(libvirt, text);
+        virDomainPtr domain = lookup(libvirt->connection, text);
         if (!domain && libvirt_error_code() == VIR_ERR_NO_DOMAIN)
                 return 0;
         if (!domain)
@@ -24,7 +24,8 @@ int libvirt_lookup_target(Libvirt *libvirt, Job *job, virDomainPtr *ret) {
 }
 
 int libvirt_list_domains(Libvirt *libvirt, Job *job, unsigned flags) {
-        libvirt->listed = silence_list(libvirt, flags);
+        silence_await_hook(libvirt, "");
+        libvirt->listed.n = virConnectListAllDomains(libvirt->connection, &libvirt->listed.domains, flags);
         return libvirt->listed.n < 0 ? libvirt_fail(libvirt, job, "Cannot list the domains") : 0;
 }
 

@@ -22,7 +22,6 @@
 #define ANY_CALL    "any"
 #define CONNECTING  "daemon"
 #define HOOK        "hook" /* exists from a call that was cut off until no hook runs */
-#define LIST        "list" /* a list that libvirt had received was cut off */
 #define RECENT_USEC (5 * USEC_PER_SEC)
 
 /* Domains share the files, so that their number is limited. */
@@ -113,65 +112,17 @@ static void await_named_hook(Libvirt *libvirt, const char *domain) {
                 sleep_usec(HOOK_POLL_USEC);
 }
 
-static bool is_meant(Libvirt *libvirt, const char *uuid, const char *domain) {
-        char name[DOMAIN_NAME_SIZE] = "";
-
-        if (!domain[0] || uuid_equal(uuid, domain))
-                return true;
-        find_name(libvirt, uuid, state_exists(DIR_SILENT, HOOK), name);
-        return streq(name, domain);
-}
-
 /* A script that ends in "exec" has lost its arguments. But our hook runs after it, and so shows whose "release" has not ended. */
-static void await_release(Libvirt *libvirt, const char *domain) {
-        _cleanup_listing_ StateListing listing = state_list(DIR_HOOK_RUN);
-
-        for (const char *uuid; (uuid = hook_next_cleanup(&listing));) {
-                if (!is_meant(libvirt, uuid, domain))
-                        continue;
-                while (!call_limit_is_exceeded() && hook_sees_cleanup(uuid) && qemu_daemon_has_child())
-                        sleep_usec(HOOK_POLL_USEC);
-        }
-}
-
-/* Such a script for another operation shows only by a list that was cut off while it ran. */
-static void await_unnamed_hook(void) {
-        uint64_t cut_usec = state_time(DIR_SILENT, LIST);
-        uint64_t boot_usec = clock_usec(CLOCK_REALTIME) - clock_usec(CLOCK_BOOTTIME);
-
-        if (cut_usec == 0)
-                return;
-        while (cut_usec > boot_usec && qemu_may_wait_for_unnamed_hook(cut_usec - boot_usec)) {
-                if (call_limit_is_exceeded())
-                        return;
+static void await_release(const char *domain) {
+        while (!call_limit_is_exceeded() && hook_sees_cleanup_of(domain) && qemu_daemon_has_child())
                 sleep_usec(HOOK_POLL_USEC);
-        }
-        (void) state_remove(DIR_SILENT, LIST);
 }
 
-virDomainPtr silence_look_up(
-        Libvirt *libvirt, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *domain) {
-        if (libvirt->proof_method == PROOF_BY_PIDFD) {
-                await_named_hook(libvirt, domain);
-                await_release(libvirt, domain);
-        }
-        return lookup(libvirt->connection, domain);
-}
-
-DomainList silence_list(Libvirt *libvirt, unsigned flags) {
-        bool is_local = libvirt->proof_method == PROOF_BY_PIDFD;
-        DomainList list = {};
-
-        if (is_local) {
-                await_named_hook(libvirt, "");
-                await_release(libvirt, "");
-                await_unnamed_hook();
-        }
-        bool is_sent = is_local && !call_limit_is_exceeded();
-        list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
-        if (is_sent && call_limit_is_exceeded())
-                (void) state_touch(DIR_SILENT, LIST, 0);
-        return list;
+void silence_await_hook(Libvirt *libvirt, const char *domain) {
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
+                return;
+        await_named_hook(libvirt, domain);
+        await_release(domain);
 }
 
 bool silence_is_total(const Libvirt *libvirt) {

@@ -10,10 +10,8 @@ void silence_record(const char *domain);
 void silence_suspect_hook(void);
 bool silence_is_recent(void);
 bool silence_was_about(const char *domain);
-/* Every lookup and list goes through these. While a hook has a domain locked, such a call would keep a thread of libvirtd even after it is
- * cut off, and a lookup would block every other domain's start. So these first wait for the hook, under the same limit. */
-virDomainPtr silence_look_up(
-        Libvirt *libvirt, virDomainPtr (*lookup)(virConnectPtr, const char *), const char *domain);
-DomainList silence_list(Libvirt *libvirt, unsigned flags);
+/* Before a lookup of the domain, or a list ("", which is any). While a hook has a domain locked, such a call would keep a thread of libvirtd
+ * even after it is cut off, and a lookup would block every other domain's start. So this waits in its place, under the same limit. */
+void silence_await_hook(Libvirt *libvirt, const char *domain);
 /* False if libvirt accepts a connection, and so is only busy with a domain. May take CALL_LIMIT_USEC. */
 bool silence_is_total(const Libvirt *libvirt);

@@ -130,7 +130,8 @@ static Lookup lookup_of_error(Observer *o, const char *what) {
 }
 
 static Lookup look_up(Observer *o, virDomainPtr (*lookup)(virConnectPtr, const char *), virDomainPtr *ret) {
-        *ret = silence_look_up(o->libvirt, lookup, o->text);
+        silence_await_hook(o->libvirt, o->text);
+        *ret = lookup(o->libvirt->connection, o->text);
         return *ret ? LOOKUP_FOUND : lookup_of_error(o, "Cannot look up the domain");
 }
 

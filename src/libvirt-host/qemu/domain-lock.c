@@ -143,36 +143,15 @@ bool qemu_may_delay_start(void) {
         return r < 0;
 }
 
-/* QEMU includes qemu-img, with which libvirt copies a volume. That takes long, and locks no domain. */
-static bool may_be_unnamed_hook(int proc, pid_t pid, const ProcessStat *stat) {
-        char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
-
-        if (process_is_qemu(stat) || copies_memory(proc, pid, stat))
-                return false;
-        (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-        ssize_t n = read_file(proc, path, 0, arguments, sizeof(arguments));
-        return n >= 0 && !is_hook(arguments, (size_t) n, "", HOOKS_ALL);
-}
-
-/* matches: NULL for any child. */
-static bool has_child(uint64_t until_usec, bool (*matches)(int proc, pid_t pid, const ProcessStat *stat)) {
+bool qemu_daemon_has_child(void) {
         _cleanup_(closedirp) DIR *dir = opendir(PROC_DIR);
         pid_t daemon = qemu_daemon_pid(), pid = 0;
         ProcessStat stat;
 
         while (dir && daemon > 0 && process_next(dir, &pid) > 0)
-                if (process_stat(dirfd(dir), pid, &stat) >= 0 && stat.parent == daemon &&
-                        stat.started_usec <= until_usec && (!matches || matches(dirfd(dir), pid, &stat)))
+                if (process_stat(dirfd(dir), pid, &stat) >= 0 && stat.parent == daemon)
                         return true;
         return false;
-}
-
-bool qemu_daemon_has_child(void) {
-        return has_child(UINT64_MAX, NULL);
-}
-
-bool qemu_may_wait_for_unnamed_hook(uint64_t until_usec) {
-        return has_child(until_usec, may_be_unnamed_hook);
 }
 
 /* The parent does not tell such a hook from a job of an earlier one, so only the script itself counts. */

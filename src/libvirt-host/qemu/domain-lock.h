@@ -29,8 +29,6 @@ bool qemu_may_delay_start(void);
 
 /* True if libvirt waits for any program. */
 bool qemu_daemon_has_child(void);
-/* True if libvirt waits for a program that has started by until_usec (CLOCK_BOOTTIME), and may be what a hook script has executed. */
-bool qemu_may_wait_for_unnamed_hook(uint64_t until_usec);
 
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);

@@ -339,10 +339,13 @@ static const char *cleanup_name(const char *uuid, char ret[static CLEANUP_NAME_S
         return ret;
 }
 
-int hook_note_cleanup(const char *uuid, bool is_running) {
-        const char *name = cleanup_name(uuid, (char[CLEANUP_NAME_SIZE]){});
+int hook_note_cleanup(const char *name, const char *uuid, bool is_running) {
+        const char *file = cleanup_name(uuid, (char[CLEANUP_NAME_SIZE]){});
 
-        return is_running ? state_touch(DIR_HOOK_RUN, name, 0) : state_remove(DIR_HOOK_RUN, name);
+        if (!is_running)
+                return state_remove(DIR_HOOK_RUN, file);
+        /* An empty file needs no space in /run. */
+        return state_write(DIR_HOOK_RUN, file, name, 0) >= 0 ? 0 : state_touch(DIR_HOOK_RUN, file, 0);
 }
 
 /* A daemon that has died, or has lost the hook, calls no "release". */
@@ -353,9 +356,20 @@ bool hook_sees_cleanup(const char *uuid) {
                hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
 }
 
-const char *hook_next_cleanup(StateListing *listing) {
-        for (const char *name; (name = state_next(listing));)
-                if (starts_with(name, CLEANUP_PREFIX) && hook_sees_cleanup(name + strlen(CLEANUP_PREFIX)))
-                        return name + strlen(CLEANUP_PREFIX);
-        return NULL;
+static bool is_cleanup_of(const char *file, const char *domain) {
+        if (!starts_with(file, CLEANUP_PREFIX))
+                return false;
+        const char *uuid = file + strlen(CLEANUP_PREFIX);
+        _cleanup_free_ char *name = state_text(DIR_HOOK_RUN, file);
+        return (!domain[0] || uuid_equal(uuid, domain) || (name && streq(name, domain))) &&
+               hook_sees_cleanup(uuid);
+}
+
+bool hook_sees_cleanup_of(const char *domain) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_HOOK_RUN);
+
+        for (const char *file; (file = state_next(&listing));)
+                if (is_cleanup_of(file, domain))
+                        return true;
+        return false;
 }

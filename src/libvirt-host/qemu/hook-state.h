@@ -9,7 +9,7 @@
  * /etc/libvirt may be closed to all but root. Other users read the report of fence-virt-hook-watch.service. */
 
 #include "protocol/wire.h"
-#include "state/files.h"
+#include "state/directories.h"
 
 #include <limits.h>
 #include <sys/types.h>
@@ -30,10 +30,10 @@ HookJobFile hook_job_file(const char *uuid);
 
 /* From "stopped" to "release". libvirt removes the domain's status in between, and can then hang on a dead file server. It begins no start
  * meanwhile. */
-int hook_note_cleanup(const char *uuid, bool is_running);
+int hook_note_cleanup(const char *name, const char *uuid, bool is_running);
 bool hook_sees_cleanup(const char *uuid);
-/* The next such UUID in a listing of DIR_HOOK_RUN, or NULL. */
-const char *hook_next_cleanup(StateListing *listing);
+/* domain: a name, a UUID, or "" for any. */
+bool hook_sees_cleanup_of(const char *domain);
 
 typedef struct HookPaths {
         const char *script,
