@@ -29,13 +29,11 @@ static void backend_run(void *state, Job *job) {
         libvirt_run(state, job);
 }
 
-static const char *arg_backend;
 static const char *arg_uri;
 static bool arg_events;
 
 static int parse_argv(int argc, char *argv[]) {
         static const struct option options[] = {
-                { "backend", required_argument, NULL, 'b' },
                 { "events", no_argument, NULL, 'e' },
                 { "uri", required_argument, NULL, 'u' },
                 {},
@@ -44,9 +42,6 @@ static int parse_argv(int argc, char *argv[]) {
 
         while ((c = getopt_long(argc, argv, "", options, NULL)) >= 0)
                 switch (c) {
-                case 'b':
-                        arg_backend = optarg;
-                        break;
                 case 'e':
                         arg_events = true;
                         break;
@@ -56,10 +51,9 @@ static int parse_argv(int argc, char *argv[]) {
                 default:
                         return -EINVAL;
                 }
-        if (!arg_backend || !arg_uri || optind != argc) {
+        if (!arg_uri || optind != argc) {
                 log_error(
-                        "Usage: fenced-worker --backend=libvirt --uri=URI (started by fenced-exec, with a socket as "
-                        "descriptor %d)",
+                        "Usage: fenced-worker --uri=URI (started by fenced-exec, with a socket as descriptor %d)",
                         WORKER_FD);
                 return -EINVAL;
         }
@@ -103,10 +97,6 @@ int main(int argc, char *argv[]) {
         log_parse_environment();
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
-        if (!streq(arg_backend, backend.name)) {
-                log_error("Unknown backend '%s'", arg_backend);
-                return EXIT_FAILURE;
-        }
         if (die_with_parent() < 0)
                 return EXIT_FAILURE;
         /* libvirt may write to its socket after libvirtd has exited */
@@ -116,7 +106,7 @@ int main(int argc, char *argv[]) {
         }
         r = set_up(&audit);
         if (r < 0) {
-                (void) log_error_errno(r, "Cannot set up %s for %s: %m", arg_backend, arg_uri);
+                (void) log_error_errno(r, "Cannot set up libvirt for %s: %m", arg_uri);
                 return EXIT_FAILURE;
         }
         Libvirt libvirt = { .uri = arg_uri, .change_fd = -1, .opener_fd = -1 };

@@ -25,7 +25,7 @@ class Worker:
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
         self.sock = ours
         ours.settimeout(args.deadline + 60)  # expires only if this file no longer matches the protocol
-        self.process = subprocess.Popen([args.worker, "--backend=libvirt", "--uri=" + args.uri], pass_fds=(3,),
+        self.process = subprocess.Popen([args.worker, "--uri=" + args.uri], pass_fds=(3,),
                                         preexec_fn=lambda: os.dup2(theirs.fileno(), 3))
         theirs.close()
 

@@ -279,7 +279,7 @@ static bool observe(Run *run, unsigned choice) {
         if (misses_write)
                 w->worker.facts.writes = WRITES_UNKNOWN;
         if (run->trace)
-                (void) fprintf(run->trace, "    the worker observes: %s\n", source_to_string(source));
+                (void) fprintf(run->trace, "    the worker observes: %s\n", source_names[source]);
         return true;
 }
 

@@ -57,8 +57,7 @@ static Rank rank_of(const HistoryRecord *r) {
                 return RANK_INTERIM;
         if (is_success(r))
                 return is_change(r) ? RANK_CHANGE : RANK_SUCCESS;
-        /* Up to 0.8.0, a request that contradicted Nodes= was served, and had a further record with this result. */
-        return !*r->result || streq(r->result, "wrong-node") ? RANK_WARNING : RANK_FAILURE;
+        return *r->result ? RANK_FAILURE : RANK_WARNING;
 }
 
 /* The request keeps the time of its newest record. A failure stays visible beside a success, since the requester may have got it. */

@@ -127,7 +127,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{member} has no connected channel, and cannot reach a network listener here",
                 "unless the guests ask another host, enable the socket of their transport: tcp, multicast or vsock",
                 "systemctl enable --now {unit}" },
-        [PROBLEM_SOURCE_MISSING] = { "source-missing", FAIL_OR(REQUEST), "group {subject} denies the requests that {requester} sends over {transport}",
+        [PROBLEM_SOURCE_MISSING] = { "source-missing", WARN(REQUEST), "group {subject} denies the requests that {requester} sends over {transport}",
                 "Sources= has neither its key {key} nor its address. If no fence device sends such requests any more, \"touch " GROUP_FILES_DIR "\" ends this problem" },
         /* These have no commands, since other clusters may have the same key. */
         [PROBLEM_ANY_NEEDS_KEY] = { "any/needs-key", FAIL,
@@ -484,7 +484,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "try again" },
         [PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE] = { "host-not-checked/incompatible", FAIL, "{subject} runs an incompatible release",
                 "its fence-virt is older than 0.8.0",
-                "upgrade it to 0.8.0 first, or upgrade it with its services stopped" },
+                "upgrade it as NEWS says for its release" },
         [PROBLEM_SETTINGS_DIFFER] = { "settings-differ", WARN(NONE), "{what} differs on {subject}",
                 "the result of a request then depends on the host that handles it",
                 "make it the same in " CONFDIR " on both hosts, and run on both: " RELOAD_TEXT },

@@ -17,8 +17,7 @@ static const char *const arrival_names[] = {
         [ARRIVAL_NONE] = "none", [ARRIVAL_DROPPED] = "dropped", [ARRIVAL_PASSED] = "passed"
 };
 
-/* The arguments are the port, this host's address, and those of the peers. Without any it succeeds, since the connect of
- * release 0.8.0 looks for the verb that way. */
+/* The arguments are the port, this host's address, and those of the peers. */
 int verb_port_test(int argc, char *argv[]) {
         PortTest test = { .n = argc > 3 ? (size_t) argc - 3 : 0 };
         bool is_valid = test.n > 0 && test.n <= NODES_MAX &&
@@ -29,7 +28,7 @@ int verb_port_test(int argc, char *argv[]) {
                 is_valid = address_parse(argv[3 + i], &test.peers[i]) &&
                            test.peers[i].any.sa_family == test.own.any.sa_family;
         if (!is_valid)
-                return argc == 1 ? EXIT_SUCCESS : EXIT_USAGE;
+                return EXIT_USAGE;
         int r = port_test_run(&test, TEST_USEC);
         if (r < 0) {
                 log_error_errno(r, "Failed to open a raw socket at %s: %m", argv[2]);

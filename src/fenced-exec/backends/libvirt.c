@@ -64,8 +64,7 @@ static int spawn_process(const char *path, const char *uri, bool events, int fd,
         /* A worker may outlast the level debug, so each job tells it whether to trace. */
         (void) snprintf(level_variable, sizeof(level_variable), LOG_LEVEL_VARIABLE "=%c",
                 '0' + (log_get_max_level() < LOG_INFO ? log_get_max_level() : LOG_INFO));
-        const char *const argv[] = { path, "--backend=libvirt", uri_option, events ? "--events" : NULL,
-                NULL };
+        const char *const argv[] = { path, uri_option, events ? "--events" : NULL, NULL };
         char *environment[] = { (char *) "PATH=/usr/bin:/bin", (char *) "LANG=C.UTF-8", (char *) "HOME=/",
                 level_variable, journal ? journal_variable : NULL, NULL };
 

@@ -22,7 +22,7 @@ Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest 
         const Extension *extension, uint64_t deadline_usec, void (*done)(void *userdata), void *userdata);
 /* For a monitor, right after inquiry_new(). Only one host will answer it, but any may have a domain that the report is about. */
 void inquiry_take_report(Inquiry *inquiry, const Announcement *report);
-/* The lookup for request_new_for_node(), if it began after that time (CLOCK_MONOTONIC) and has found the target. Otherwise NULL. */
+/* The lookup for request_new(), if it began after that time (CLOCK_MONOTONIC) and has found the target. Otherwise NULL. */
 Query *inquiry_take_lookup(Inquiry *inquiry, uint64_t after_usec);
 /* Accepts NULL, returns NULL. */
 Inquiry *inquiry_free(Inquiry *inquiry);

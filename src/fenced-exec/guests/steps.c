@@ -105,8 +105,8 @@ static const char *submit_request(Session *session) {
         COPY_STRING(node.name, node.is_target ? session->extension.node : a ? a->announced.node : "");
         if (a && a->announced.kind == EXTENSION_ANNOUNCE_POLLS && session->format == FORMAT_FRAME)
                 polls_allow(session, a);
-        if (request_new_for_node(session->guests->dispatcher, &session->request, &node,
-                    TAKE(session->lookup, NULL), session->policy, on_answer, session, &session->context) < 0)
+        if (request_new(session->guests->dispatcher, &session->request, &node, TAKE(session->lookup, NULL),
+                    session->policy, on_answer, session, &session->context) < 0)
                 return "out of memory";
         const Announcement *report = find_report(session);
         if (report)

@@ -512,7 +512,7 @@ static void put_findings(HealthReply *h) {
         close_array(h);
 }
 
-/* Host loss and waiting fences. They travel in the dictionary, because older clients take an unknown finding for a failure. */
+/* Host loss and waiting fences. They are no findings, so they travel in the dictionary. */
 
 static void put_property_of(HealthReply *h, const char *prefix, const char *name, const char *value) {
         char key[96];

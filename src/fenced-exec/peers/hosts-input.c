@@ -76,7 +76,6 @@ static void add_node(Hosts *hosts, const Node *node) {
                 reassign_node_id(hosts, h);
         h->configured = true;
         memcpy(h->name, node->name, sizeof(h->name));
-        h->seen = h->seen || hosts->has_census;
 }
 
 void hosts_apply_nodes(Hosts *hosts) {
@@ -98,7 +97,6 @@ void hosts_apply_nodes(Hosts *hosts) {
         }
         for (size_t i = 0; i < nodes->n; i++)
                 add_node(hosts, &nodes->list[i]);
-        hosts->has_census = false;
         hosts->outage.query.local_node = s->own.node;
         outage_client_refresh(&hosts->outage);
         hosts_rebuild(hosts);

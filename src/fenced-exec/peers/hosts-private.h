@@ -38,7 +38,7 @@ typedef enum Greeting {
 } Greeting;
 
 #define INCOMPATIBLE_PEER_REMEDY \
-        "If its fence-virt is older than 0.8.0, upgrade it to 0.8.0 first, or upgrade it with its services stopped. Otherwise upgrade this host"
+        "If its fence-virt is older than 0.9.0, upgrade it as NEWS says for its release. Otherwise upgrade this host"
 
 /* The state of a peer as the history has it. These values are stored until the next boot. */
 typedef enum RecordedState {
@@ -137,12 +137,12 @@ struct Hosts {
 
         sd_event_source *update, *tick, *watches[4];
         bool is_configured;
-        bool has_census; /* the inventory was just imported from OLD_INVENTORY_NAME, which names no hosts */
         bool report_due; /* see hosts_report_soon() */
         uint64_t heartbeat_usec;
 
         /* Each is private to its file or folder. */
         HostsStore *store;
+        sd_event_source *disk_child; /* the process that runs the store's job, or NULL */
         HostsGate *gate;
         HostsPower *power;
         Verdicts *verdicts;
@@ -225,7 +225,6 @@ void hosts_retry_files(Hosts *hosts);
 GateFiles hosts_gate_files(const Hosts *hosts);
 /* A report was withheld, in whole or in part. It is sent once the states are on disk. */
 void hosts_report_when_stored(Hosts *hosts);
-bool hosts_store_is_busy(const Hosts *hosts);
 /* Blocks until everything that is due is on disk. Only for starting and stopping to use peers. */
 void hosts_flush(Hosts *hosts);
 void hosts_store_done(Hosts *hosts);

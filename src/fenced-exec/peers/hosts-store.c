@@ -52,8 +52,8 @@ struct HostsStore {
         bool states_due, copies_due, inventory_due;
         bool check_due; /* every job checks the GateFiles and the declaration */
         DiskJob job;
-        sd_event_source *child, *timer; /* timer: notices a stall, or repeats a job that could not run */
-        int pipe; /* valid with child */
+        sd_event_source *timer; /* timer: notices a stall, or repeats a job that could not run */
+        int pipe; /* valid with Hosts.disk_child */
         uint64_t retry_usec;
         HostStates stored, writing; /* either may be on disk. A write that has failed counts, too */
         uint64_t declaration_digest; /* of the job */
@@ -288,10 +288,6 @@ void hosts_report_when_stored(Hosts *hosts) {
         hosts->store->report_withheld = true;
 }
 
-bool hosts_store_is_busy(const Hosts *hosts) {
-        return hosts->store->child;
-}
-
 bool hosts_save_failed(const Hosts *hosts) {
         const HostsStore *store = hosts->store;
 
@@ -428,7 +424,7 @@ static void collect_child(Hosts *hosts) {
         bool finished = read_all(store->pipe, &result, sizeof(result)) == sizeof(result);
 
         store->pipe = safe_close(store->pipe);
-        store->child = sd_event_source_disable_unref(store->child);
+        hosts->disk_child = sd_event_source_disable_unref(hosts->disk_child);
         if (finished)
                 finish_job(hosts, &result);
         else
@@ -451,13 +447,13 @@ static int start_child(Hosts *hosts) {
         _cleanup_close_ int fd = disk_job_fork(hosts->paths, &store->job, &pid);
         if (fd < 0)
                 return fd;
-        r = event_add_exit(event, &store->child, pid, on_child, hosts);
+        r = event_add_exit(event, &hosts->disk_child, pid, on_child, hosts);
         if (r < 0) {
                 /* The next child must not overtake one that cannot be watched. */
                 (void) sd_event_exit(event, r);
                 return r;
         }
-        (void) sd_event_source_set_child_process_own(store->child, true);
+        (void) sd_event_source_set_child_process_own(hosts->disk_child, true);
         store->pipe = TAKE(fd, -1);
         event_arm(store->timer, now_monotonic() + STALL_USEC);
         return 0;
@@ -466,7 +462,7 @@ static int start_child(Hosts *hosts) {
 static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Hosts *hosts = userdata;
 
-        if (hosts->store->child && !TAKE(hosts->store->stalled, true))
+        if (hosts->disk_child && !TAKE(hosts->store->stalled, true))
                 log_warning(
                         "Access to %s or /etc is stalled. Until it completes, no host can rejoin, and the guests "
                         "of a host that is down cannot be confirmed off. Check the storage.",
@@ -477,7 +473,7 @@ static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) 
 void hosts_flush(Hosts *hosts) {
         HostsStore *store = hosts->store;
 
-        if (store->child)
+        if (hosts->disk_child)
                 collect_child(hosts);
         if (!is_due(store))
                 return;
@@ -516,7 +512,7 @@ static int on_post(sd_event_source *s, void *userdata) {
         if (hosts->dispatcher->inventory.changed)
                 event_arm(hosts->store->inventory_timer,
                         hosts->store->inventory_saved_usec + SAVE_INTERVAL_USEC);
-        if (hosts->store->child || !is_due(hosts->store) || now_monotonic() < hosts->store->retry_usec)
+        if (hosts->disk_child || !is_due(hosts->store) || now_monotonic() < hosts->store->retry_usec)
                 return 0;
         int r = start_child(hosts);
         if (r < 0)
@@ -554,14 +550,6 @@ static void load_inventory(Hosts *hosts) {
                         ": %m. Every host must answer or be down until it has been listed again.",
                         STATE_DIR);
         inventory->backends = &hosts->dispatcher->backends;
-        hosts->has_census = inventory_load(inventory, hosts->paths->run_dir, OLD_INVENTORY_NAME) != -ENOENT;
-        if (hosts->has_census) {
-                inventory->n_complete = 0;
-                hosts_save_inventory(hosts);
-                /* A host with a census has had no start gate, so its guests could start until now. */
-                (void) state_write(hosts->paths->gate_dir, GATE_OPEN, "", 0);
-                (void) state_remove(hosts->paths->run_dir, OLD_INVENTORY_NAME);
-        }
 }
 
 int hosts_restore(Hosts *hosts) {

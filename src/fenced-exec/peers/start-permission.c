@@ -72,7 +72,7 @@ static void refuse_as_started(StartPermission *p, const Backend *peer) {
         permission_decide(p, EEXIST);
 }
 
-/* For a host that is down by now, of a release that does not tell its last start, or that has answered before that start. */
+/* For a host that is down by now, or that has answered before that start. */
 static const Backend *find_reported_start(const StartPermission *p) {
         const Inventory *inventory = &p->dispatcher->inventory;
 

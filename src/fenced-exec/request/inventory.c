@@ -142,8 +142,7 @@ static KnownDomain entry_of(
 
 static uint32_t flags_of(const WorkerRecord *record) {
         return DOMAIN_PRESENT | (record->state == WORKER_STATE_RUNNING ? DOMAIN_RUNNING : 0) |
-               (record->transient ? DOMAIN_TRANSIENT : 0) | (record->ungated ? DOMAIN_UNGATED : 0) |
-               (record->saved ? DOMAIN_SAVED : 0);
+               (record->transient ? DOMAIN_TRANSIENT : 0) | (record->saved ? DOMAIN_SAVED : 0);
 }
 
 void inventory_replace(
@@ -180,9 +179,8 @@ void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *re
         if (known)
                 entry.labels = known->labels;
         if (known && known->flags & DOMAIN_PRESENT)
-                entry.flags |= known->flags & (DOMAIN_UNGATED | (record->state == WORKER_STATE_UNCHANGED
-                                                                                ? INSTANCE_FLAGS
-                                                                                : DOMAIN_TRANSIENT));
+                entry.flags |= known->flags &
+                               (record->state == WORKER_STATE_UNCHANGED ? INSTANCE_FLAGS : DOMAIN_TRANSIENT);
         else if (record->state != WORKER_STATE_UNCHANGED) /* it was started without being defined */
                 entry.flags |= DOMAIN_TRANSIENT;
         entry.ran_usec = has_started ? clock_usec(CLOCK_REALTIME) : 0;

@@ -692,14 +692,8 @@ static int request_create(Dispatcher *dispatcher, RequestOrigin origin, const Fe
         return 0;
 }
 
-int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
-        void *userdata, RequestContext **ret) {
-        return request_new_for_node(
-                dispatcher, fence, &(RequestedNode){}, NULL, initial_policy, done, userdata, ret);
-}
-
-int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
-        Query *lookup, Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
+int request_new(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node, Query *lookup,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
         return request_create(
                 dispatcher, REQUEST_DIRECT, fence, node, lookup, initial_policy, done, NULL, userdata, ret);
 }

@@ -91,11 +91,6 @@ typedef struct RequestResult {
 /* Called once. The request is freed when this returns. Returns true if the reply was delivered. */
 typedef bool (*RequestDone)(const RequestResult *result, void *userdata);
 
-/* Copies the request. Both the policy at the time of the request and the current one must allow it. Never
- * invokes the callback before it returns. Fails with -ENOMEM. */
-int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
-        void *userdata, RequestContext **ret);
-
 /* What a guest has said about the node that it means. */
 typedef struct RequestedNode {
         char name[WIRE_TARGET_MAX + 1]; /* "": nothing */
@@ -103,9 +98,10 @@ typedef struct RequestedNode {
         bool is_from_guest; /* rather than from an operator or a peer */
 } RequestedNode;
 
-/* Consumes `lookup`, which is NULL, or a kept query that was made for this request. */
-int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
-        Query *lookup, Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
+/* Copies the request. Both the policy at the time of the request and the current one must allow it. Never invokes the callback before it
+ * returns. Fails with -ENOMEM. Consumes `lookup`, which is NULL, or a kept query that was made for this request. */
+int request_new(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node, Query *lookup,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
 
 /* Gives a monitor that has just been created the text of its agent's report. usec: all of its answers are later (CLOCK_MONOTONIC). */
 void request_take_report(RequestContext *request, const char *text, uint64_t usec);

@@ -10,7 +10,7 @@ static const char *const booleans[] = { "no", "yes" };
 static const char *const methods[] = {
         [PROOF_UNAVAILABLE] = "unavailable", [PROOF_BY_PIDFD] = "pidfd", [PROOF_BY_STATE] = "state"
 };
-static const char *const sources[_SOURCE_MAX] = { [SOURCE_NONE] = "none",
+const char *const source_names[_SOURCE_MAX] = { [SOURCE_NONE] = "none",
         [SOURCE_LIBVIRT] = "libvirt",
         [SOURCE_JOB] = "job",
         [SOURCE_MONITOR] = "monitor",
@@ -180,12 +180,12 @@ static const char *const standings[_STANDING_MAX] = { [STANDING_UNKNOWN] = "unkn
 #define PLACE(member) offsetof(RulesInput, member), sizeof(((RulesInput *) NULL)->member)
 #define NAMES(array)  array, ELEMENTSOF(array)
 
-static const RulesField fields[] = {
+const RulesField rules_fields[] = {
         { "method", PLACE(site.method), NAMES(methods) },
         { "only-host", PLACE(site.is_only_host), NAMES(booleans) },
         { "peers", PLACE(site.has_peers), NAMES(booleans) },
         { "one-connection", PLACE(site.has_one_connection), NAMES(booleans) },
-        { "observed", PLACE(facts.observed), NAMES(sources), .is_set = true },
+        { "observed", PLACE(facts.observed), NAMES(source_names), .is_set = true },
         { "lookup", PLACE(facts.libvirt.lookup), NAMES(lookups) },
         { "condition", PLACE(facts.libvirt.condition), NAMES(conditions) },
         { "job", PLACE(facts.job), NAMES(jobs) },
@@ -245,11 +245,8 @@ static const RulesField fields[] = {
         { "proof", PLACE(progress.proof), NAMES(proofs) },
         { "mark", PLACE(progress.log_mark) },
         { "settling", PLACE(progress.settling_usec) },
+        {},
 };
-
-const RulesField *rules_field(size_t index) {
-        return index < ELEMENTSOF(fields) ? &fields[index] : NULL;
-}
 
 uint64_t rules_field_get(const RulesField *field, const RulesInput *input) {
         const uint8_t *place = (const uint8_t *) input + field->offset;
@@ -305,7 +302,7 @@ void rules_line_format(const Site *site, const Facts *facts, const KillProgress 
         size_t size = RULES_LINE_SIZE - strlen(arrow) - strnlen(result, RULES_LINE_SIZE / 2);
 
         ret[0] = '\0';
-        for (const RulesField *field = fields; field < fields + ELEMENTSOF(fields); field++) {
+        for (const RulesField *field = rules_fields; field->name; field++) {
                 uint64_t value = rules_field_get(field, &input);
 
                 if (value > 0 || (progress && field->values == stages))
@@ -313,11 +310,6 @@ void rules_line_format(const Site *site, const Facts *facts, const KillProgress 
         }
         append(ret, RULES_LINE_SIZE, arrow);
         append(ret, RULES_LINE_SIZE, result);
-}
-
-const char *source_to_string(Source source) {
-        assert(source < _SOURCE_MAX && sources[source]);
-        return sources[source];
 }
 
 const char *step_kind_to_string(StepKind kind) {

@@ -12,7 +12,7 @@ enum { RULES_LINE_SIZE = 1024 };
 void rules_line_format(const Site *site, const Facts *facts, const KillProgress *progress,
         const char *result, char ret[static RULES_LINE_SIZE]);
 
-const char *source_to_string(Source source);
+extern const char *const source_names[_SOURCE_MAX];
 const char *step_kind_to_string(StepKind kind);
 const char *standing_to_string(Standing standing);
 
@@ -32,6 +32,5 @@ typedef struct RulesField {
         bool is_set; /* each bit is a value, and they are joined by commas */
 } RulesField;
 
-/* NULL after the last one. */
-const RulesField *rules_field(size_t index);
+extern const RulesField rules_fields[]; /* ends with a row without a name */
 uint64_t rules_field_get(const RulesField *field, const RulesInput *input);

@@ -26,7 +26,6 @@
 /* A host that has no declaration yet may have this file, with the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
 #define GATE_FENCEABLE "fenceable"
 /* In EXEC_RUN_DIR: an inventory without hosts, which the executor imports. */
-#define OLD_INVENTORY_NAME "census"
 
 /* The hook keeps an empty file in GATE_STARTING_DIR for each UUID that it has admitted, and that may have no QEMU process yet. */
 

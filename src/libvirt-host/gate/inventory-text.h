@@ -19,7 +19,7 @@ typedef enum DomainFlags {
         DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name; see inventory_expire() */
         DOMAIN_RUNNING = 1 << 1,
         DOMAIN_TRANSIENT = 1 << 2,
-        DOMAIN_UNGATED = 1 << 3, /* the host's groups cannot fence it */
+        /* Stored files may have 1 << 3, which means nothing. */
         DOMAIN_SAVED = 1 << 4, /* it has a managed save image there */
 } DomainFlags;
 

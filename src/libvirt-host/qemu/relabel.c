@@ -26,10 +26,6 @@ int relabel_note(const QemuDomain *qemu, bool has_shared_image) {
                                 : state_remove(DIR_RELABELLED, qemu->uuid);
 }
 
-bool relabel_is_noted(const char *uuid) {
-        return state_exists(DIR_RELABELLED, uuid);
-}
-
 bool relabel_is_pending(const char *uuid) {
         _cleanup_free_ char *name = state_text(DIR_RELABELLED, uuid);
 

@@ -15,7 +15,6 @@ bool libvirt_restores_owners(void);
 
 /* Whether the domain's instance on this host has such an image on a shared file system. Root notes that, and every user can read it. */
 int relabel_note(const QemuDomain *qemu, bool has_shared_image);
-bool relabel_is_noted(const char *uuid);
 /* True if that instance has exited, and libvirt has yet to clean up. Its status file goes only after the labels are restored. */
 bool relabel_is_pending(const char *uuid);
 /* Finds a domain for which that is so. */

@@ -5,7 +5,7 @@
 static const char unknown_is_off[] = "reports an unknown power state as off",
                   no_read_back[] = "does not read the power state back";
 
-static const FenceAgent agents[] = {
+const FenceAgent fence_agents[] = {
         /* Management controllers and power distribution units */
         { "fence_alom", AGENT_POWER },
         { "fence_amt_ws", AGENT_POWER },
@@ -120,17 +120,14 @@ static const FenceAgent agents[] = {
         { "fence_evacuate", AGENT_NO_POWER },
         { "fence_heuristics_ping", AGENT_NO_POWER },
         { "fence_manual", AGENT_NO_POWER },
+        {},
 };
 
 const FenceAgent *fence_agent_find(const char *name) {
         static const FenceAgent unknown = { "", AGENT_UNTRUSTED };
 
-        for (size_t i = 0; i < ELEMENTSOF(agents); i++)
-                if (streq(agents[i].name, name))
-                        return &agents[i];
+        for (const FenceAgent *agent = fence_agents; agent->name; agent++)
+                if (streq(agent->name, name))
+                        return agent;
         return &unknown;
-}
-
-const FenceAgent *fence_agent_at(size_t index) {
-        return index < ELEMENTSOF(agents) ? &agents[index] : NULL;
 }

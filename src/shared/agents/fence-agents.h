@@ -41,5 +41,4 @@ typedef struct FenceAgent { /* NOLINT(clang-analyzer-optin.performance.Padding):
 /* Never NULL: an unknown agent is AGENT_UNTRUSTED, with the name "". */
 const FenceAgent *fence_agent_find(const char *name);
 
-/* Iterates over the table. NULL after the last agent. */
-const FenceAgent *fence_agent_at(size_t index);
+extern const FenceAgent fence_agents[]; /* ends with a row without a name */

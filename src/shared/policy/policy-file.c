@@ -435,12 +435,7 @@ static int finish_policy(Policy *p, char *const *never, const char *path, ConfEr
         return 0;
 }
 
-int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
-        ConfError *ret_error) {
-        return policy_load_full(groups_dir, policy_default, never, INVALID_GROUPS_FAIL, ret, ret_error);
-}
-
-int policy_load_full(const char *groups_dir, PolicyDefault policy_default, char *const *never,
+int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never,
         InvalidGroups invalid, Policy **ret, ConfError *ret_error) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
 

@@ -309,7 +309,7 @@ bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         return p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW;
 }
 
-/* Only a channel or a CID proves a domain. A peer of 0.8.0 also forwards the one that it has found at a bridge port. */
+/* Only a channel or a CID proves a domain. The caller of Explain may name one beside an address. */
 static bool has_proven_domain(const Requester *requester) {
         return *requester->uuid && requester->family != AF_INET && requester->family != AF_INET6;
 }

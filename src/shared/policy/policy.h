@@ -43,14 +43,12 @@ typedef struct Reason {
         PolicyDomain domain; /* the argument of policy_check(), borrowed; otherwise all NULL */
 } Reason;
 
-/* Reads all group files. If any is invalid, returns -EBADMSG and sets *ret_error; the caller keeps its old policy. A
- * missing directory means no groups. never: words that policy_check_member_word() accepts, or NULL. */
-int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
-        ConfError *ret_error);
-
 /* Skipping is only for learning which domains are members. Never authorize with such a policy. */
 typedef enum InvalidGroups { INVALID_GROUPS_FAIL = 0, INVALID_GROUPS_SKIP } InvalidGroups;
-int policy_load_full(const char *groups_dir, PolicyDefault policy_default, char *const *never,
+
+/* Reads all group files. If any is invalid, returns -EBADMSG and sets *ret_error; the caller keeps its old policy. A
+ * missing directory means no groups. never: words that policy_check_member_word() accepts, or NULL. */
+int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never,
         InvalidGroups invalid, Policy **ret, ConfError *ret_error);
 
 typedef struct GroupText {

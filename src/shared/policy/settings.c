@@ -596,8 +596,8 @@ int rules_load(const char *directory, InvalidGroups invalid, Rules *ret, ConfErr
         if (r < 0)
                 return r;
         const NeverList *never = &rules.settings->never;
-        r = policy_load_full(groups, rules.settings->policy_default, never->entries.words, invalid,
-                &rules.policy, ret_error);
+        r = policy_load(groups, rules.settings->policy_default, never->entries.words, invalid, &rules.policy,
+                ret_error);
         if (r < 0)
                 return r;
         r = policy_add_never_aliases(rules.policy, never->aliases.words);

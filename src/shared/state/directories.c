@@ -199,8 +199,3 @@ void state_dir_relocate(StateDir dir, const char *path) {
         assert(dir != DIR_NONE && dir < ELEMENTSOF(relocated));
         relocated[dir] = path;
 }
-
-StateDir state_dir_instance(StateDir dir, unsigned instance) {
-        assert(dir != DIR_NONE && dir < _STATE_DIR_MAX && instance < STATE_INSTANCES_MAX);
-        return (StateDir) (instance * _STATE_DIR_MAX + dir);
-}

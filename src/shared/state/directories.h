@@ -166,6 +166,5 @@ const char *state_dir_path(StateDir dir);
 /* Gives the directory another path in this process, but not the directories below it. Borrows the path; NULL restores that of the table. */
 void state_dir_relocate(StateDir dir, const char *path);
 
-/* A further directory with the same rules and a path of its own, for tests that run several hosts in one process. Instance 0 is `dir`. */
+/* dir + N * _STATE_DIR_MAX is a further directory with the same rules and a path of its own, for tests that run several hosts in one process. */
 enum { STATE_INSTANCES_MAX = 4 };
-StateDir state_dir_instance(StateDir dir, unsigned instance);

@@ -169,7 +169,8 @@ Test(peer, groups_and_keys_keep_their_digests) {
         scratch_write_text("web.conf", SAMPLE_GROUP);
         scratch_write("web.key", raw, strlen(raw), 0600);
         scratch_write("web.next.key", fx2, strlen(fx2), 0600);
-        cr_assert_geq(policy_load(scratch, POLICY_DEFAULT_DENY, NULL, &policy, &e), 0, "%s", e.message);
+        cr_assert_geq(policy_load(scratch, POLICY_DEFAULT_DENY, NULL, INVALID_GROUPS_FAIL, &policy, &e), 0,
+                "%s", e.message);
         cr_assert_geq(keyring_load(scratch, NULL, &keyring, &e), 0, "%s", e.message);
         Hosts hosts = { .keyring = keyring };
         const Peer peer = { .hosts = &hosts };

@@ -22,6 +22,8 @@
 #include "../../../src/fenced-change/client-slots.c" /* NOLINT(bugprone-suspicious-include) */
 #include "peers/hosts-gate.c" /* NOLINT(bugprone-suspicious-include) */
 
+enum { UNUSED_FLAG = 1 << 3 }; /* of a domain in a stored inventory */
+
 static void set_up(void) {
         scratch_set_up();
         scratch_relocate(DIR_EXEC_STATE, ".");
@@ -73,7 +75,7 @@ Test(state, the_inventory_is_restored) {
                 { SAMPLE_UUID(1), "web1", "a b", INVENTORY_LOCAL, DOMAIN_PRESENT, 901 },
                 { SAMPLE_UUID(1), "web1", "a b", 2, DOMAIN_PRESENT | DOMAIN_RUNNING | DOMAIN_TRANSIENT,
                         902 },
-                { SAMPLE_UUID(2), "my vm", "", 3, DOMAIN_PRESENT | DOMAIN_RUNNING | DOMAIN_UNGATED, 903 },
+                { SAMPLE_UUID(2), "my vm", "", 3, DOMAIN_PRESENT | DOMAIN_RUNNING | UNUSED_FLAG, 903 },
                 { SAMPLE_UUID(3), "Größe", "", INVENTORY_ANY, 0, 904 },
         };
         _cleanup_(inventory_done) Inventory c = {};
@@ -169,7 +171,7 @@ Test(state, the_inventory_has_the_saved_domains) {
                         .labels = labels },
                 { .uuid = SAMPLE_UUID(2),
                         .node = 2,
-                        .flags = DOMAIN_PRESENT | DOMAIN_UNGATED | DOMAIN_SAVED,
+                        .flags = DOMAIN_PRESENT | UNUSED_FLAG | DOMAIN_SAVED,
                         .seen_sec = 902,
                         .ran_usec = 850 * USEC_PER_SEC,
                         .name = my_vm,

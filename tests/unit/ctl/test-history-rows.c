@@ -62,17 +62,6 @@ static void expect_results(unsigned limit, const char *wanted) {
         cr_expect_str_eq(all, wanted);
 }
 
-Test(history_rows, the_warning_of_an_earlier_release_does_not_hide_its_fence) {
-        add(11, REBOOT("web1", "rebooted", .id = "a"));
-        add(10, REBOOT("web1", "wrong-node", .id = "a",
-                        .reason = "the domain web2 is the node node2, not node3"));
-        make_rows(50);
-        cr_assert_eq(rows.table.n_cells, 2 * rows.table.n_columns);
-        const char *result = rows.table.cells[rows.table.n_cells - 1];
-        cr_expect(starts_with(result, "rebooted") && strstr(result, "wrong-node"), "%s", result);
-        cr_expect_not(rows.failed[0]);
-}
-
 Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view) {
         for (unsigned sec = 1900; sec > 100; sec -= 2) {
                 add(sec, REBOOT("web1", "unreachable", .reason = SILENT CURE, .summary = SILENT));

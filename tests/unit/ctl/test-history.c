@@ -70,7 +70,6 @@ Test(history, only_a_new_fence_of_the_target_by_another_guest_is_proof) {
                 { { .action = "off", OF_WEB2, .result = "unfinished" }, TEST_PENDING },
                 { { .action = "off", OF_WEB2, .result = "unreachable" }, TEST_FAILED },
                 { { .action = "off", .target = "U2", .decision = "deny", .result = "denied" }, TEST_FAILED },
-                { { .action = "off", OF_WEB2, .result = "wrong-node" }, TEST_UNRELATED },
                 { { .action = "status", OF_WEB2, .result = "status-off" }, TEST_UNRELATED },
                 { { .action = "on", OF_WEB2, .result = "on" }, TEST_UNRELATED },
                 { { .action = "off", .target = "web3", .target_uuid = "u3", .result = "off-proven" },

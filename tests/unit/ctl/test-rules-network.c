@@ -129,7 +129,6 @@ static void omit_sources(void) {
         write_group("web", "Members=web1 web2");
 }
 
-/* As after an upgrade from 0.8.0, which has served it for its bridge port. */
 static SeenRequest *see_monitor(const char *key) {
         SeenRequest *request = see(FENCE_CAUSE_NONE, UNIT_TCP, "br0", MAC1, 60);
 
@@ -251,14 +250,13 @@ FINDS(a_denial_shows_the_key, PROBLEM_CHANNEL_MISSING, FAILS, "Sources=key:web",
 FINDS(the_host_has_one_key, PROBLEM_NO_REQUESTER, FAILS, "Sources=key:lab", omit_sources(); f->configuration.only_key = "lab")
 FINDS(the_key_is_unknown, PROBLEM_NO_REQUESTER, FAILS, "fence-virtctl key list", omit_sources())
 FINDS(connected_hosts_need_the_same_source, PROBLEM_NO_REQUESTER, FAILS, "--no-channel --all-hosts", omit_sources(); see_monitor("web"); connect_peer(BACKEND_CLUSTER, PEER_UP))
-FINDS(the_group_has_another_key, PROBLEM_SOURCE_MISSING, FAILS, "--key=web", use_bridge(UNIT_TCP); see_monitor("web"))
-FINDS(the_device_does_not_use_the_channels, PROBLEM_SOURCE_MISSING, LIMITS, "web1 sends over tcp", monitor_beside_channels())
+FINDS(the_device_does_not_use_the_channels, PROBLEM_SOURCE_MISSING, LIMITS, "web1 sends over tcp", deny_monitor(monitor_beside_channels()))
 FINDS(that_device_is_denied, PROBLEM_SOURCE_MISSING, LIMITS, "--key=default", deny_monitor(monitor_beside_channels()))
-FINDS(a_source_is_known_only_by_its_port, PROBLEM_SOURCE_MISSING, LIMITS, "10.0.0.1 sends", monitor_beside_channels()->uuid = WEB3; write_group("web", "Members=web1 web2\nSources=" WEB3))
+FINDS(a_source_is_known_only_by_its_port, PROBLEM_SOURCE_MISSING, LIMITS, "10.0.0.1 sends", deny_monitor(monitor_beside_channels())->uuid = WEB3; write_group("web", "Members=web1 web2\nSources=" WEB3))
 FINDS_NOTHING(the_group_has_the_key, use_bridge(UNIT_TCP); see_monitor("default"))
 FINDS_NOTHING(the_group_has_the_address, use_bridge(UNIT_TCP); see_monitor("web"); write_group("web", "Members=web1 web2\nSources=10.0.0.0/24"))
-FINDS_NOTHING(a_member_has_the_key_of_another_group, monitor_beside_channels(); write_group("db", "Members=db1\nSources=key:default"))
-FINDS_NOTHING(the_group_has_changed_to_channels, monitor_beside_channels(); f->configuration.changed_usec = NOW)
+FINDS_NOTHING(a_member_has_the_key_of_another_group, deny_monitor(monitor_beside_channels()); write_group("db", "Members=db1\nSources=key:default"))
+FINDS_NOTHING(the_group_has_changed_to_channels, deny_monitor(monitor_beside_channels()); f->configuration.changed_usec = NOW)
 FINDS_NOTHING(the_denied_device_is_gone, deny_monitor(monitor_beside_channels())->end_usec = NOW - 3600 * USEC_PER_SEC)
 FINDS_NOTHING(a_member_with_a_channel_tries_the_network, deny_monitor(monitor_beside_channels())->action = "list")
 

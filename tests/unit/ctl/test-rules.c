@@ -425,9 +425,9 @@ FINDS(a_name_of_corosync_is_unusable, PROBLEM_COROSYNC_ADDRESS, WARNS, "loopback
 FINDS(the_own_address_is_gone, PROBLEM_OWN_ADDRESS_MISSING, FAILS, "10.0.0.1",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->cluster.missing_address = "10.0.0.1")
 FINDS(no_peer_answers, PROBLEM_HOST_ISOLATED, FAILS, "none of the 2", connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); add_host("kvm3", PEER_UNRESPONSIVE))
-FINDS(a_peer_is_incompatible, PROBLEM_PEER_UNREACHABLE, FAILS, "to 0.8.0 first",
+FINDS(a_peer_is_incompatible, PROBLEM_PEER_UNREACHABLE, FAILS, "to 0.9.0 first",
         connect_peer(BACKEND_AMQP, PEER_UNRESPONSIVE)->silence = SILENCE_INCOMPATIBLE; f->executor.n_findings = 0;
-        add_finding(PROBLEM_PEER_UNREACHABLE, "kvm2", "incompatible peer protocol version", "upgrade it to 0.8.0 first"))
+        add_finding(PROBLEM_PEER_UNREACHABLE, "kvm2", "incompatible peer protocol version", "upgrade it to 0.9.0 first"))
 FINDS(a_cable_may_end_in_the_peer, PROBLEM_HOST_ISOLATED_CARRIER_OF_PAIR, FAILS, "eth1 has no carrier",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_SILENT; f->cluster.dead_interface = "eth1")
 FINDS(the_host_was_removed, PROBLEM_HOST_REMOVED, FAILS, "kvm1", f->cluster.was_removed = true)
@@ -438,7 +438,7 @@ FINDS(a_reload_has_missed_the_peers, PROBLEM_PEERS_IGNORED, FAILS, "backend clus
 FINDS(only_host_hides_the_peers, PROBLEM_PEERS_IGNORED_ONLY_HOST, FAILS, "only.conf has OnlyHost=yes",
         listen_on(UNIT_AMQP); fixture.settings.only_host = true; fixture.settings.only_host_origin = (char[]){ "only.conf" })
 FINDS(the_backend_hides_the_peers, PROBLEM_PEERS_IGNORED_BACKEND, FAILS, "Backend=libvirt", listen_on(UNIT_AMQP); fixture.settings.backend_why = NULL)
-FINDS(the_verdict_of_a_peer_is_incompatible, PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE, FAILS, "to 0.8.0 first",
+FINDS(the_verdict_of_a_peer_is_incompatible, PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE, FAILS, "NEWS",
         connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0].document = json("{'ready':true,'summary':'Ready: all','common':{}}"))
 FINDS(a_peer_has_not_reported, PROBLEM_HOST_NOT_CHECKED, FAILS, "in time", connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0] = (SiteVerdict){ "kvm2" })
 FINDS(a_setting_differs, PROBLEM_SETTINGS_DIFFER, WARNS, "Never= differs on kvm2",

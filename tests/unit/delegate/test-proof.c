@@ -465,7 +465,6 @@ static bool has_word(const char *text, const char *word) {
 
 Test(proof, the_manual_lists_the_agents_of_the_table) {
         static char outage[32768], delegate[32768];
-        const FenceAgent *a;
 
         cr_assert_gt(
                 read_file_string(AT_FDCWD, MAN_DIR "/fenced-outage.8.scd", 0, outage, sizeof(outage)), 0);
@@ -474,7 +473,7 @@ Test(proof, the_manual_lists_the_agents_of_the_table) {
                 0);
         const char *power_agents = strstr(outage, "```");
         cr_assert(power_agents);
-        for (size_t i = 0; (a = fence_agent_at(i)); i++) {
+        for (const FenceAgent *a = fence_agents; a->name; a++) {
                 bool has_prefix = strncmp(a->name, "fence_", strlen("fence_")) == 0;
 
                 cr_expect_eq(fence_agent_find(a->name), a, "%s is in the table twice", a->name);

@@ -16,7 +16,7 @@ static int on_exit_of_worker(sd_event_source *s, const siginfo_t *si, void *user
 static int on_connection(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         _cleanup_close_ int accepted = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
         char uri[128];
-        char *const argv[] = { (char *) "fake-worker", (char *) "--backend=ovirt", uri, NULL };
+        char *const argv[] = { (char *) "fake-worker", uri, NULL };
         posix_spawn_file_actions_t actions;
         pid_t pid;
 

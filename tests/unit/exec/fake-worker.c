@@ -291,9 +291,9 @@ int main(int argc, char *argv[]) {
         WorkerJob j;
 
         (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (argc != 3 || strncmp(argv[2], "--uri=", 6) != 0)
+        if (argc != 2 || strncmp(argv[1], "--uri=", 6) != 0)
                 return 1;
-        uri = argv[2] + 6;
+        uri = argv[1] + 6;
         directory = strchr(uri, '/');
         for (bool warm = false; ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0) == 0; warm = true) {
                 if (warm && strcmp(j.target, "stop-if-warm") == 0)

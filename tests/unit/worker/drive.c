@@ -25,7 +25,7 @@ Drive drive_start(const char *uri) {
                 int fd = fds[1] == WORKER_FD ? dup(fds[1]) : fds[1];
 
                 if (dup2(fd, WORKER_FD) == WORKER_FD)
-                        (void) execl(WORKER_PROGRAM, WORKER_PROGRAM, "--backend=libvirt", option, NULL);
+                        (void) execl(WORKER_PROGRAM, WORKER_PROGRAM, option, NULL);
                 _exit(127);
         }
         (void) close(fds[1]);

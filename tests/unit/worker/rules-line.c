@@ -39,13 +39,12 @@ static void store(const RulesField *field, uint64_t value, RulesInput *input) {
 
 static int parse_word(char *word, RulesLine *line) {
         const char *name = strsep(&word, "=");
-        const RulesField *field;
+        const RulesField *field = rules_fields;
         uint64_t value;
-        size_t i = 0;
 
-        while ((field = rules_field(i)) && !streq(field->name, name))
-                i++;
-        if (!field || !word)
+        while (field->name && !streq(field->name, name))
+                field++;
+        if (!field->name || !word)
                 return -EINVAL;
         int r = field->is_set ? parse_set(field, word, &value) : parse_value(field, word, &value);
         if (r < 0)

@@ -562,9 +562,9 @@ Test(disk_search, a_shared_image_that_libvirt_gives_to_root_is_noted) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 search(rows[i].elements);
-                cr_expect_eq(relabel_is_noted(UUID), rows[i].is_noted, "row %zu", i);
+                cr_expect_eq(state_exists(DIR_RELABELLED, UUID), rows[i].is_noted, "row %zu", i);
         }
         put(LIBVIRT_CONFDIR "/qemu.conf", "dynamic_ownership = 0\n");
         search(DEVICES(NFS_BOOT));
-        cr_expect_not(relabel_is_noted(UUID));
+        cr_expect_not(state_exists(DIR_RELABELLED, UUID));
 }

@@ -300,9 +300,7 @@ Test(rules, the_files_are_quiet_again_after_an_aborted_migration_or_a_rotation) 
 }
 
 Test(rules, every_value_has_a_name) {
-        const RulesField *field;
-
-        for (size_t i = 0; (field = rules_field(i)); i++)
+        for (const RulesField *field = rules_fields; field->name; field++)
                 for (size_t value = 0; value < field->n_values; value++)
                         cr_expect(field->values[value], "%s=%zu", field->name, value);
 }

@@ -443,14 +443,14 @@ Test(worker, dies_with_its_executor, .timeout = 60) {
         cr_assert(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL, "status %#x", (unsigned) status);
 }
 
-static int run_with(const char *a, const char *b, const char *c) {
+static int run_with(const char *a, const char *b) {
         pid_t pid = fork();
         int status = -1;
 
         if (pid == 0) {
                 (void) close(WORKER_FD);
                 (void) close(STDERR_FILENO);
-                (void) execl(WORKER_PROGRAM, WORKER_PROGRAM, a, b, c, NULL);
+                (void) execl(WORKER_PROGRAM, WORKER_PROGRAM, a, b, NULL);
                 _exit(127);
         }
         cr_assert_eq(waitpid(pid, &status, 0), pid);
@@ -458,10 +458,8 @@ static int run_with(const char *a, const char *b, const char *c) {
 }
 
 Test(worker, refuses_wrong_options_and_a_start_by_hand) {
-        cr_expect_eq(run_with(NULL, NULL, NULL), EXIT_FAILURE);
-        cr_expect_eq(run_with("--backend=libvirt", NULL, NULL), EXIT_FAILURE);
-        cr_expect_eq(run_with("--backend=none", "--uri=test:///default", NULL), EXIT_FAILURE);
-        cr_expect_eq(run_with("--backend=libvirt", "--uri=test:///default", "more"), EXIT_FAILURE);
-        cr_expect_eq(run_with("--backend=libvirt", "--uri=test:///default", "--frob"), EXIT_FAILURE);
-        cr_expect_eq(run_with("--backend=libvirt", "--uri=test:///default", NULL), EXIT_FAILURE);
+        cr_expect_eq(run_with(NULL, NULL), EXIT_FAILURE);
+        cr_expect_eq(run_with("--uri=test:///default", "more"), EXIT_FAILURE);
+        cr_expect_eq(run_with("--uri=test:///default", "--frob"), EXIT_FAILURE);
+        cr_expect_eq(run_with("--uri=test:///default", NULL), EXIT_FAILURE);
 }

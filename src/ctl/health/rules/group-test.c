@@ -126,8 +126,6 @@ TestVerdict record_verdict(const HistoryRecord *record, const HealthMember *targ
         if ((!streq(record->action, "off") && !streq(record->action, "reboot")) ||
                 record->usec < started_usec + record->duration_usec)
                 return TEST_UNRELATED;
-        if (streq(record->result, "wrong-node")) /* a warning of 0.8.0. The request's own record follows */
-                return TEST_UNRELATED;
         if (asks_for(record, target))
                 return verdict_for_target(record, target);
         if (streq(record->result, "repeated"))

@@ -83,31 +83,25 @@ bool key_source_offer(const HostFacts *f, const char *group, Problem *p) {
         return true;
 }
 
-/* If it was served under the same groups, 0.8.0 has given it the rights of the domain at its bridge port. */
-static bool still_counts(const HostFacts *f, const SeenRequest *request) {
-        if (request->end_usec <= f->configuration.changed_usec || is_allowed_by_a_group(f, request))
-                return false;
-        return request->outcome == REQUEST_SERVED || request->end_usec + MONITOR_USEC > f->now_usec;
+static bool is_still_denied(const HostFacts *f, const SeenRequest *request) {
+        return request->outcome != REQUEST_SERVED && request->end_usec > f->configuration.changed_usec &&
+               request->end_usec + MONITOR_USEC > f->now_usec && !is_allowed_by_a_group(f, request);
 }
 
 static void judge_group(const HostFacts *f, const GroupFile *group, Problems *out) {
         const SeenRequest *request = find_latest(f, group);
 
-        if (!request || !still_counts(f, request))
+        if (!request || !is_still_denied(f, request))
                 return;
         const MemberFacts *member = find_member(f, group->name, request);
-        bool has_no_other_way =
-                member && member->domain.live.is_read && !facts_member_needs_no_network(f, member);
 
-        /* These are the problems of judge_channels() and judge_requests(). */
-        if (has_no_other_way && (group->words[GROUP_SOURCES].n == 0 || request->outcome != REQUEST_SERVED))
+        /* A member that has no other way is the problem of judge_channels() and judge_requests(). */
+        if (member && member->domain.live.is_read && !facts_member_needs_no_network(f, member))
                 return;
         Problem *p = problem_add(out, PROBLEM_SOURCE_MISSING, group->name, "requester",
                 member ? member->name : request->source, "transport", transport_names[request->listener],
                 "key", request->key);
         add_cure(f, group, request->key, p);
-        if (!has_no_other_way)
-                problem_set_warning(p, LIMIT_REQUEST);
 }
 
 void judge_key_sources(const HostFacts *f, const HealthMember *members, Problems *out) {

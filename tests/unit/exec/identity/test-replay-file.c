@@ -7,7 +7,7 @@
 
 #define RUN     "run/" REPLAY_NAME
 #define STORED  "state/" REPLAY_NAME
-#define MISSING state_dir_instance(DIR_EXEC_RUN, 1)
+#define MISSING (DIR_EXEC_RUN + _STATE_DIR_MAX)
 
 static void set_up(void) {
         scratch_set_up();

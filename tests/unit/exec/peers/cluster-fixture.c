@@ -160,7 +160,7 @@ Path path_join(const char *directory, const char *name) {
 }
 
 static StateDir own_directory(const Member *m, StateDir dir, const char *path) {
-        StateDir own = state_dir_instance(dir, m->node);
+        StateDir own = dir + m->node * _STATE_DIR_MAX;
 
         state_dir_relocate(own, path);
         return own;
@@ -202,7 +202,9 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         cr_assert_eq(audit_new(capture, m, &audit), 0);
         cr_assert_eq(dispatcher_init(&m->dispatcher, t->event, audit), 0);
         cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &m->dispatcher.rules.settings, &e), 0);
-        cr_assert_eq(policy_load("/nonexistent", policy, NULL, &m->dispatcher.rules.policy, &e), 0);
+        cr_assert_eq(policy_load("/nonexistent", policy, NULL, INVALID_GROUPS_FAIL,
+                             &m->dispatcher.rules.policy, &e),
+                0);
         Backend *here = fake_backend_new(t->event, m->domains);
         backends_replace(&m->dispatcher.local, &here, 1);
         t->host_states[node] = OUTAGE_ABSENT;
@@ -286,7 +288,7 @@ static bool is_settled(const Hosts *all) {
                         (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
                         return false;
         }
-        return !all || !(all->inventory.stale || all->inventory.query || hosts_store_is_busy(all) ||
+        return !all || !(all->inventory.stale || all->inventory.query || all->disk_child ||
                                all->dispatcher->inventory.changed);
 }
 
@@ -299,8 +301,9 @@ void allow_all(Member *m) {
         Rules *rules = &m->dispatcher.rules;
 
         rules->policy = policy_unref(rules->policy);
-        cr_assert_eq(
-                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &rules->policy, &(ConfError){}), 0);
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, INVALID_GROUPS_FAIL,
+                             &rules->policy, &(ConfError){}),
+                0);
         hosts_configure(m->hosts);
         settle(m->fixture);
 }
@@ -370,7 +373,9 @@ void request_at(
         (void) snprintf(request.requester.uuid, sizeof(request.requester.uuid), "%s",
                 t->members[from].domains[0].uuid);
         (void) snprintf(request.target, sizeof(request.target), "%s", target);
-        cr_assert_eq(request_new(e, &request, e->rules.policy, on_done, o, &o->context), 0);
+        cr_assert_eq(
+                request_new(e, &request, &(RequestedNode){}, NULL, e->rules.policy, on_done, o, &o->context),
+                0);
 }
 
 void request(ClusterFixture *t, Action action, const char *target, uint64_t usec, Outcome *o) {

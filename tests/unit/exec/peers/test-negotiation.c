@@ -17,7 +17,7 @@ Test(negotiation, picks_the_highest_common_version) {
         } table[] = {
                 { "no range", 0, {}, -EPROTONOSUPPORT },
                 { "this release", 6, { 1, 0, 2, 0, 5, 5 }, 5 },
-                { "release 0.8.0", 6, { 1, 0, 2, 0, 1, 5 }, 5 },
+                { "release 0.9.0", 6, { 1, 0, 2, 0, 1, 5 }, 5 },
                 { "too old", 6, { 1, 0, 2, 0, 1, 4 }, -EPROTONOSUPPORT },
                 { "a later release", 6, { 1, 0, 2, 0, 2, 200 }, PEER_VERSION_MAX },
                 { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 5, 8, 8, 0, 0 }, 5 },

@@ -103,8 +103,8 @@ Test(stalled_disk, a_new_member_is_declared_only_once_that_is_stored) {
         const Peer *p = known_peer(t.members[0].hosts, 3);
         int stall = stall_disk(m);
         policy_unref(m->dispatcher.rules.policy);
-        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &m->dispatcher.rules.policy,
-                             &(ConfError){}),
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, INVALID_GROUPS_FAIL,
+                             &m->dispatcher.rules.policy, &(ConfError){}),
                 0);
         hosts_configure(m->hosts);
         loop_until(t.event,

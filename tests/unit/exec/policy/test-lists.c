@@ -21,7 +21,8 @@ static Policy *load_never(const char *value, int *ret_result) {
 
         *ret_result = never_list_parse(value, &l, &reason);
         if (*ret_result < 0 ||
-                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, l.entries.words, &p, &(ConfError){}) < 0 ||
+                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, l.entries.words, INVALID_GROUPS_FAIL, &p,
+                        &(ConfError){}) < 0 ||
                 policy_add_never_aliases(p, l.aliases.words) < 0)
                 cr_assert_fail("Never=%s: %s", value, reason);
         return p;

@@ -13,7 +13,8 @@ static void set_up(void) {
 TestSuite(policy_file, .init = set_up, .fini = scratch_tear_down);
 
 static int load(Policy **ret, ConfError *ret_error) {
-        return policy_load(scratch_path("groups.d"), POLICY_DEFAULT_ALLOW, NULL, ret, ret_error);
+        return policy_load(
+                scratch_path("groups.d"), POLICY_DEFAULT_ALLOW, NULL, INVALID_GROUPS_FAIL, ret, ret_error);
 }
 
 /* Adds a group with one member and this line. */
@@ -60,7 +61,9 @@ Test(policy_file, a_missing_directory_is_a_policy_without_groups) {
 
         cr_assert_eq(load(&p, &error), 0);
         cr_expect_eq(policy_n_groups(p), 0);
-        cr_assert_eq(policy_load(scratch_path("nothing"), POLICY_DEFAULT_DENY, NULL, &none, &error), 0);
+        cr_assert_eq(policy_load(scratch_path("nothing"), POLICY_DEFAULT_DENY, NULL, INVALID_GROUPS_FAIL,
+                             &none, &error),
+                0);
         cr_expect_eq(policy_n_groups(none), 0);
 }
 
@@ -293,8 +296,8 @@ Test(policy_file, never_takes_what_members_take) {
                 cr_expect_eq(policy_check_member_word(word, &reason), want, "%s", word);
                 cr_expect_eq(policy_add_never(p, word, &reason), want, "%s", word);
                 cr_expect_eq(add_group(p, line, &error), want ? -EBADMSG : 0, "%s", word);
-                cr_expect_eq(
-                        policy_load(scratch_path("groups.d"), POLICY_DEFAULT_DENY, words, &loaded, &error),
+                cr_expect_eq(policy_load(scratch_path("groups.d"), POLICY_DEFAULT_DENY, words,
+                                     INVALID_GROUPS_FAIL, &loaded, &error),
                         want ? -EBADMSG : 0, "%s", word);
                 if (table[i].text)
                         cr_expect_str_eq(p->never.entries[0].text, table[i].text);

@@ -10,7 +10,8 @@ static Policy *open_policy(void) {
         ConfError e = {};
         Policy *p = NULL;
 
-        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &p, &e), 0, "%s", e.message);
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, INVALID_GROUPS_FAIL, &p, &e), 0,
+                "%s", e.message);
         return p;
 }
 
@@ -78,7 +79,8 @@ Test(listing, a_list_shows_what_both_policies_let_be_listed) {
         Requester who = { .key = "default" };
         ConfError e = {};
 
-        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_DENY, NULL, &none, &e), 0);
+        cr_assert_eq(
+                policy_load("/nonexistent", POLICY_DEFAULT_DENY, NULL, INVALID_GROUPS_FAIL, &none, &e), 0);
         const struct {
                 const Policy *opened, *now;
                 size_t n;

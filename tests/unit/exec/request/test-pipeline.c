@@ -45,8 +45,9 @@ static void set_up(Fixture *s) {
         cr_assert_eq(dispatcher_init(&s->dispatcher, s->event, audit), 0);
         backends_replace(&s->dispatcher.backends, both, ELEMENTSOF(both));
         cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &s->dispatcher.rules.settings, &e), 0);
-        cr_assert_eq(
-                policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &s->dispatcher.rules.policy, &e), 0);
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, INVALID_GROUPS_FAIL,
+                             &s->dispatcher.rules.policy, &e),
+                0);
 }
 
 static void tear_down(Fixture *s) {
@@ -79,7 +80,9 @@ static Outcome execute_as(Fixture *s, uint8_t idempotency_key, Action action, co
         RequestContext *e;
 
         (void) snprintf(request.target, sizeof(request.target), "%s", target);
-        cr_assert_eq(request_new(&s->dispatcher, &request, s->dispatcher.rules.policy, on_done, &o, &e), 0);
+        cr_assert_eq(request_new(&s->dispatcher, &request, &(RequestedNode){}, NULL,
+                             s->dispatcher.rules.policy, on_done, &o, &e),
+                0);
         cr_assert_not(o.done, "never before it returns");
         loop_until(s->event, o.done);
         return o;
@@ -114,8 +117,8 @@ Test(context, a_reboot_that_is_repeated_after_a_restart_and_other_requests_is_no
         cr_expect_eq(execute_as(&s, 203, ACTION_REBOOT, "web1").reply, REPLY_FAILURE, "another request");
 
         policy_unref(s.dispatcher.rules.policy);
-        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_DENY, NULL, &s.dispatcher.rules.policy,
-                             &(ConfError){}),
+        cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_DENY, NULL, INVALID_GROUPS_FAIL,
+                             &s.dispatcher.rules.policy, &(ConfError){}),
                 0);
         cr_expect_eq(
                 execute_as(&s, 202, ACTION_REBOOT, "web1").reply, REPLY_DENIED, "the policy still applies");
