@@ -73,7 +73,7 @@ int job_instance_abandon(const char *uuid, const DomainStatus *status);
 void job_instance_forget(const char *uuid);
 
 /* status_stop_kind(), but STOP_BEFORE_START for an instance that has not outlived its job. */
-StopKind job_instance_stop_kind(const char *uuid, const DomainStatus *status);
+[[nodiscard]] StopKind job_instance_stop_kind(const char *uuid, const DomainStatus *status);
 
 /* start-gate.c: the hook's part of the start gate (gate.h). */
 

@@ -110,7 +110,7 @@ def reinstall_package(outage, rng):
         outage.each_guest(lambda _, rng, guest: rng.random() < 0.3 and temporary_guests.start(outage, guest, host, '--force-boot'))
         with outage.state.unrelated.busy:
             must(host, 'systemd-sysusers; tar -C / -xf /root/package.tar; systemd-tmpfiles --create fence-virt.conf; '
-                       f'systemctl try-reload-or-restart dbus; sh {PACKAGE_SCRIPTS}.postinst configure {"" if purge else "0.8.0"}; '
+                       f'systemctl try-reload-or-restart dbus; sh {PACKAGE_SCRIPTS}.postinst configure {"" if purge else "0.9.0"}; '
                        f'systemctl -q enable --now {" ".join(ENABLED)}; systemctl start {" ".join(sites.OWN_SERVICES)}')
 
 

@@ -9,7 +9,7 @@
 #   log_calls HOST                 programs that start from now on log each call of the hook to /run/calls
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
 #   enable_site                    kvm1 to kvm3 serve TCP, and will start their services at boot
-#   rolling_upgrade                upgrades these hosts, which run web1 to web3 on 0.8.0
+#   rolling_upgrade                upgrades these hosts, which run web1 to web3 on 0.9.0
 #   confirm_lost_host VERB         after the loss of kvm3: kvm1 confirms that with the old release's verb, and fences web3
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
@@ -35,7 +35,7 @@ run_postinst() { # HOST VERSION
 
 configure() {
         local pid
-        run_postinst "$1" 0.8.0 && pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) &&
+        run_postinst "$1" 0.9.0 && pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) &&
                 host "$1" cmp "/proc/$pid/exe" /usr/lib/fence-virt/fenced-exec
 }
 

@@ -6,6 +6,7 @@
 
 #include "policy/nodes.h"
 #include "protocol/extension.h"
+#include "protocol/node-report.h"
 
 #define SEQNO \
         { 0x0a, 0x1b, 0x2c, 0x3d }
@@ -24,6 +25,8 @@ Test(guest, each_extension_keeps_its_frame) {
                 { "guest-extensions/announce-polls", ACTION_NULL, { EXTENSION_ANNOUNCE_POLLS, SEQNO } },
                 { "guest-extensions/poll", ACTION_NULL, { EXTENSION_POLL, SEQNO } },
                 { "guest-extensions/cancel", ACTION_NULL, { EXTENSION_CANCEL, SEQNO } },
+                { "guest-extensions/report-open", ACTION_NULL, { EXTENSION_REPORT, SEQNO } },
+                { "guest-extensions/report-part", ACTION_NULL, { EXTENSION_REPORT, SEQNO, "text", 1 } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -108,4 +111,17 @@ Test(guest, a_stored_group_gives_its_members_the_same_node_names) {
         cr_expect_str_eq(node_name_of(&names, &(PolicyDomain){ "web3", SAMPLE_UUID(3), "" }), "web3");
         cr_assert(node_find_target(&names, "NODE2", &target, &reason));
         cr_expect(target.is_member && streq(target.text, "web2"));
+}
+
+Test(guest, a_report_keeps_its_text) {
+        NodeReport report = { 3, { { NODE_SIGN_SELF, .name = "node1" },
+                                         { NODE_SIGN_DIRECT, { { 0x52, 0x54, 0, 0, 0, 2 } }, "node2" },
+                                         { NODE_SIGN_NEIGHBOR, { { 0x52, 0x54, 0, 0, 0, 3 } }, "node3" } } };
+        char text[NODE_REPORT_SIZE];
+
+        for (int pass = 0; pass < 2; pass++) {
+                node_report_format(&report, text);
+                golden_expect_text("guest-extensions/report-text", text);
+                report = node_report_parse(text);
+        }
 }

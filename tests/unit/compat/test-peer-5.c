@@ -240,3 +240,57 @@ Test(peer_5, any_other_word_in_a_lookup_is_ignored) {
         cr_expect_not(decoded.resolve.has_just_stopped || decoded.resolve.is_saved ||
                       decoded.resolve.is_executing);
 }
+
+Test(peer_5, a_list_has_the_mac_addresses) {
+        WorkerRecord sent = { "web1", SAMPLE_UUID(1), .macs = { { { 0x52, 0x54, 0, 1, 2, 3 } } } }, got = {};
+        PeerList list = { &got, 1, 1 };
+        WorkerEvent result = { .job = WORKER_JOB_LIST, .result = WORKER_OK, .n_records = 1 };
+        PeerMessage m;
+
+        begin(&m, MESSAGE_RESULT);
+        message_put_result(&m, &result, &sent);
+        expect_message("peer-5/result-macs", &m);
+        cr_assert(message_get_result(&m, WORKER_JOB_LIST, &list, &result));
+        message_get_macs(&m, &list);
+        cr_expect_arr_eq(got.macs, sent.macs, sizeof(sent.macs));
+}
+
+Test(peer_5, sightings_keep_their_fields) {
+        Sighting seen = { SIGHTING_NOT_NODE, .by_names = 1, .node = "node2", .name = "web2",
+                .uuid = SAMPLE_UUID(2), .labels = "a b", .other_name = "web3",
+                .other_uuid = SAMPLE_UUID(3) };
+        PeerSightings got = {};
+        PeerMessage m;
+
+        begin(&m, MESSAGE_QUERY);
+        message_put_sightings(
+                &m, &(PeerSightings){ .requester = sample_request.requester, .found = { &seen, 1 } });
+        expect_message("peer-5/sightings", &m);
+        cr_assert_eq(message_get_sightings(&m, &got), 1);
+        begin(&m, MESSAGE_QUERY);
+        message_put_sightings(&m, &got);
+        expect_message("peer-5/sightings", &m);
+        free(got.found.list);
+}
+
+static void notice_round_trip(
+        const char *name, uint16_t tag, const Layout *layout, void *notice, size_t size) {
+        PeerMessage m;
+
+        for (int pass = 0; pass < 2; pass++) {
+                begin(&m, MESSAGE_CANCEL);
+                message_put_notice(&m, tag, layout, notice);
+                expect_message(name, &m);
+                cr_assert(message_get_notice(&m, tag, layout, memset(notice, 0, size)), "%s", name);
+        }
+}
+
+Test(peer_5, notices_keep_their_fields) {
+        RestartNotice restart = { ID_BYTES("request-id-00001"), RESTART_WAS_CANCELLED, "pidfd", "Größe" };
+        EventNotice event = { "pause", "paused", "alice", "30min" };
+
+        notice_round_trip("peer-5/notice-restart", PEER_TAG_RESTART, &restart_notice_layout, &restart,
+                sizeof(restart));
+        notice_round_trip(
+                "peer-5/notice-event", PEER_TAG_EVENT, &event_notice_layout, &event, sizeof(event));
+}

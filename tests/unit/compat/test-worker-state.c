@@ -10,6 +10,7 @@
 #include "qemu/helper-record.h"
 #include "qemu/migration-state.h"
 #include "worker/remote-operation.h"
+#include "writes/disk-record.h"
 
 static void set_up(void) {
         scratch_set_up();
@@ -152,4 +153,22 @@ Test(state, a_helper_process_is_recorded_the_same_way) {
         golden_expect_tree("helpers", ".");
         helper_record_prune(&qemu);
         cr_expect_lt(access(scratch_path(SAMPLE_UUID(1)), F_OK), 0, "it has been found to have exited");
+}
+
+static int add_to_second_domain(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata) {
+        return disk_record_add(userdata, disk);
+}
+
+Test(state, a_disk_with_pending_writes_is_recorded_the_same_way) {
+        const QemuDomain first = { .uuid = SAMPLE_UUID(1), .helpers = DIR_HELPERS };
+        QemuDomain second = { .uuid = SAMPLE_UUID(2), .helpers = DIR_HELPERS };
+        const RecordedDisk disk = { { 4711, 0xabc, 1 }, { MEDIUM_CONNECTION, .is_direct = true }, 64055, 994,
+                0x801, 10809, 10810, "vdb", "192.0.2.9" };
+        char text[PATH_MAX] = "";
+
+        cr_assert(disk_record_add(&first, &disk) == 0 && disk_record_set_final(&first, 4711) == 0);
+        cr_assert_eq(disk_record_each(&first, add_to_second_domain, &second), 0);
+        cr_assert_gt(readlink(scratch_path(SAMPLE_UUID(2) "/disk.4711.abc.1"), text, sizeof(text) - 1), 0);
+        golden_expect_text("disk-record", text);
+        cr_expect_eq(lstat(scratch_path(SAMPLE_UUID(1) "/final.4711"), &(struct stat){}), 0);
 }
