@@ -56,7 +56,7 @@ Isolation isolation_judge(const NetworkFacts *facts);
 Isolation isolation_since(const NetworkFacts *facts, Suspicion before);
 
 /* The partition matters only for ISOLATION_GATEWAY_SILENT. */
-Suspicion isolation_suspicion(Isolation isolation, Partition partition);
+[[nodiscard]] Suspicion isolation_suspicion(Isolation isolation, Partition partition);
 
 /* The evidence, as a clause for the log. `isolation` is what isolation_judge() has returned, and not ISOLATION_NONE. */
 void isolation_describe(

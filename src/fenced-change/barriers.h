@@ -7,9 +7,10 @@
 
 #include "writes/disk-record.h"
 
-int barrier_writeback(const RecordedDisk *disk);
-int barrier_device_idle(const RecordedDisk *disk);
+[[nodiscard]] int barrier_writeback(const RecordedDisk *disk);
+[[nodiscard]] int barrier_device_idle(const RecordedDisk *disk);
 /* One of those two for every block device of the host. */
-int barrier_for_each_device(const RecordedDisk *disk, int (*barrier)(const RecordedDisk *disk));
-int barrier_file_idle(const RecordedDisk *disk);
-int barrier_file_synced(const RecordedDisk *disk);
+[[nodiscard]] int barrier_for_each_device(
+        const RecordedDisk *disk, int (*barrier)(const RecordedDisk *disk));
+[[nodiscard]] int barrier_file_idle(const RecordedDisk *disk);
+[[nodiscard]] int barrier_file_synced(const RecordedDisk *disk);

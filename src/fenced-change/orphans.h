@@ -20,4 +20,5 @@ typedef struct Servers {
 } Servers;
 
 /* Aborts the orphans to these servers that get no answer, and waits until their packets are gone. Returns Orphans, or a negative errno. *ret_peer is set with ORPHANS_UNCLOSED. */
-int orphans_end(const QemuDomain *qemu, const RecordedDisk *disk, const Servers *servers, Address *ret_peer);
+[[nodiscard]] int orphans_end(
+        const QemuDomain *qemu, const RecordedDisk *disk, const Servers *servers, Address *ret_peer);

@@ -6,7 +6,7 @@
 #include "writes/disk-record.h"
 
 /* For WRITE_END_CONNECTIONS. A server that is reachable, but does not work, is added to the domain's record. */
-int server_end_connections(const QemuDomain *qemu, const RecordedDisk *disk);
+[[nodiscard]] int server_end_connections(const QemuDomain *qemu, const RecordedDisk *disk);
 
 /* For WRITE_END_SERVER_ANSWERS. */
-int server_has_recovered(const RecordedDisk *disk);
+[[nodiscard]] int server_has_recovered(const RecordedDisk *disk);

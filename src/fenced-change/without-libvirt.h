@@ -6,10 +6,10 @@
 #include "qemu/destroy.h"
 
 /* CHANGE_READ_FILES. On success, *ret_fd is the file with the reports. */
-ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd);
+[[nodiscard]] ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd);
 
 /* CHANGE_LOCATE_DISKS. On success, *ret_fd is the file with the Locations. */
-ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd);
+[[nodiscard]] ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd);
 
 /* CHANGE_SIGNAL and CHANGE_SIGNAL_FOR_REBOOT. */
-ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler);
+[[nodiscard]] ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler);

@@ -7,7 +7,8 @@
 #include "writes/disk-search.h"
 
 /* For CHANGE_AWAIT_WRITES. deadline_usec: CLOCK_MONOTONIC. What has not ended by then is still observed, by children. */
-ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t deadline_usec);
+[[nodiscard]] ChangeReply writes_await(
+        const QemuDomain *qemu, DiskSearchScope scope, uint64_t deadline_usec);
 
 /* Returns when those children have seen their writes end. */
 void writes_await_observers(void);

@@ -37,7 +37,7 @@ int agent_call(Delegate *delegate, Job *job, const Agent *agent, const char *act
 
 /* Queries the power state. POWER_OFF is proof only for AGENT_POWER; POWER_UNKNOWN sets the job's message. ran: the agent has just reported
  * the machine as on. Otherwise an "off" needs a second run of the agent, which gets as much time as the first. */
-PowerState agent_get_power(
+[[nodiscard]] PowerState agent_get_power(
         Delegate *delegate, Job *job, const Machine *machine, bool ran, uint64_t deadline_usec);
 
 /* What the agent's "off" proves, considering TrustOff=: AGENT_POWER, AGENT_POWER_IF_RUNNING or AGENT_UNTRUSTED. */

@@ -29,5 +29,5 @@ typedef enum InstanceFate {
 
 /* Waits this long for the end of a restarted QEMU. libvirt delays "virsh undefine" until the start has ended, and then leaves the guest
  * running as a transient one. */
-InstanceFate disposal_await(
+[[nodiscard]] InstanceFate disposal_await(
         virConnectPtr connection, const HeldStart *held, UndefineWatch *watch, int pidfd, uint64_t usec);

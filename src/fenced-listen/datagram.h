@@ -38,8 +38,9 @@ int datagram_receive(int fd, Datagram *ret);
 bool datagram_is_trial(const Datagram *d);
 
 /* Returns 0, or the reason for refusal. group: the socket's address. served: whether d->ifindex is served. */
-RefusalReason datagram_check(const Datagram *d, const Address *group, bool served, Sender *ret);
+[[nodiscard]] RefusalReason datagram_check(
+        const Datagram *d, const Address *group, bool served, Sender *ret);
 
 /* Returns 0, or the reason not to call back. The routes are those to the source and to the sender. */
-RefusalReason datagram_check_routes(const Datagram *d, const Sender *sender, const RouteReply *to_source,
-        const RouteReply *to_sender, bool allow_local);
+[[nodiscard]] RefusalReason datagram_check_routes(const Datagram *d, const Sender *sender,
+        const RouteReply *to_source, const RouteReply *to_sender, bool allow_local);

@@ -70,7 +70,7 @@ uint64_t session_deadline(const ListenerSession *session, const ListenerLimits *
 size_t session_size(const ListenerSession *session);
 
 /* STEP_READ, STEP_AWAIT: session->in is complete. REFUSED_SYNTAX for a packet that is not canonical. */
-RefusalReason session_received(ListenerSession *session, uint64_t now_usec);
+[[nodiscard]] RefusalReason session_received(ListenerSession *session, uint64_t now_usec);
 
 /* STEP_WRITE: the next bytes to send, never 0. */
 const uint8_t *session_pending(const ListenerSession *session, size_t *ret_size);

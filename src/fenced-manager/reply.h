@@ -28,8 +28,8 @@ typedef enum VmState {
         _VM_STATE_MAX,
 } VmState;
 
-VmState vm_state(const Vm *vm);
-PowerState vm_power(const Vm *vm);
+[[nodiscard]] VmState vm_state(const Vm *vm);
+[[nodiscard]] PowerState vm_power(const Vm *vm);
 
 /* True only if the VM certainly started after fence_request_usec. call_usec is the start of the call that returned the
  * VM (both CLOCK_BOOTTIME), and `date` is the Date header of its response. */

@@ -54,15 +54,15 @@ void history_set_members(
         FenceHistory *history, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);
 
 /* Returns true if this proves that the host is off. */
-bool history_record_fence(FenceHistory *history, const FenceStatus *f, uint64_t now_usec);
+[[nodiscard]] bool history_record_fence(FenceHistory *history, const FenceStatus *f, uint64_t now_usec);
 
 /* Records joins. Without this, history_set_members() would miss a node that left and rejoined at once. */
 void history_record_joins(FenceHistory *history, const uint32_t *joined, size_t n);
 
-bool history_is_member(const FenceHistory *history, uint32_t node);
-bool history_is_off(const FenceHistory *history, uint32_t node);
+[[nodiscard]] bool history_is_member(const FenceHistory *history, uint32_t node);
+[[nodiscard]] bool history_is_off(const FenceHistory *history, uint32_t node);
 /* It is not off, but may be fenced soon. */
-bool history_is_pending(const FenceHistory *history, uint32_t node);
+[[nodiscard]] bool history_is_pending(const FenceHistory *history, uint32_t node);
 
 /* True if a node's state depends on a further history_record_fence(). */
-bool history_needs_poll(const FenceHistory *history);
+[[nodiscard]] bool history_needs_poll(const FenceHistory *history);

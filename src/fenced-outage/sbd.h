@@ -8,7 +8,7 @@
 #include "pacemaker.h"
 
 /* The values are part of the state file. */
-typedef enum SbdState {
+typedef enum SbdState : uint8_t {
         SBD_UNKNOWN = 0,
         SBD_RUNNING,
         /* Running, but missing from the last sample. corosync updates the group before it reports that a node has left. */
@@ -17,7 +17,7 @@ typedef enum SbdState {
 } SbdState;
 
 typedef struct SbdEvidence {
-        uint8_t states[HISTORY_NODES_MAX]; /* SbdState, in the order of FenceHistory.list */
+        SbdState states[HISTORY_NODES_MAX]; /* in the order of FenceHistory.list */
 } SbdEvidence;
 
 /* Forgets the nodes that have joined. */
@@ -31,4 +31,5 @@ void sbd_record_sample(SbdEvidence *e, const FenceHistory *history, const uint32
 
 /* Records Pacemaker's view of a node, and sets its rejection if it depends on sbd without evidence. Call before
  * history_record_fence(). Returns true if the node is a member that should be sampled again soon. */
-bool sbd_check(SbdEvidence *e, const FenceHistory *history, NodeStatus *status, uint64_t now_usec);
+[[nodiscard]] bool sbd_check(
+        SbdEvidence *e, const FenceHistory *history, NodeStatus *status, uint64_t now_usec);

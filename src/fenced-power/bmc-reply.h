@@ -53,7 +53,7 @@ bool redfish_parse_session(
 
 /* These take the output of "ipmitool raw". */
 bool ipmi_parse_guid(const char *output, char ret[static SYSTEM_UUID_SIZE]);
-DevicePower ipmi_parse_chassis_status(const char *output);
+[[nodiscard]] DevicePower ipmi_parse_chassis_status(const char *output);
 
 typedef enum IpmiError {
         IPMI_ERROR_OTHER = 0,

@@ -24,7 +24,7 @@ void device_init(
 void device_done(Device *d);
 
 /* Reads only the power. */
-DevicePower device_read_power(Device *d, uint64_t deadline_usec);
+[[nodiscard]] DevicePower device_read_power(Device *d, uint64_t deadline_usec);
 /* POWER_JOB_READ */
 void device_read(Device *d, uint64_t deadline_usec);
 /* After a device_read() while the host is up. */

@@ -33,6 +33,7 @@ typedef struct Probe {
 void probe_init(Probe *p, const char (*names)[POWER_NAME_SIZE], size_t n_names);
 void probe_begin(Probe *p);
 /* Waits for the kernel's answer until the probe has lasted this long. Sets the message unless there is one. */
-ProbeResult probe_end(Probe *p, uint64_t duration_usec, char message[static POWER_MESSAGE_SIZE]);
+[[nodiscard]] ProbeResult probe_end(
+        Probe *p, uint64_t duration_usec, char message[static POWER_MESSAGE_SIZE]);
 /* Of this host's ports that have led to the targets. Sets these two fields of the reply. */
 void probe_read_carrier(const Probe *p, PowerReply *reply);

@@ -28,7 +28,7 @@ typedef enum QemuFound {
 } QemuFound;
 
 /* Searches all processes for "-uuid UUID" or the lock on the domain's PID file. Sets *ret_pid only on a match. */
-QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid);
+[[nodiscard]] QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid);
 
 /* Returns 1 once the process has exited or halted (halted.h), 0 at the deadline, or a negative errno. Dispatches events meanwhile. */
 int qemu_await_end(const QemuDomain *qemu, int pidfd, pid_t pid, uint64_t deadline_usec);
@@ -44,5 +44,5 @@ typedef struct QemuKilled {
  *
  * With `killed`, ignores an instance that libvirt has started since. It then also avoids the command lines of unrelated
  * processes, because reading that of a hung one blocks. */
-QemuFound qemu_wait_for_exit(
+[[nodiscard]] QemuFound qemu_wait_for_exit(
         const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid);

@@ -66,7 +66,7 @@ typedef enum ResolveOutcome {
 /* Sets *ret_index for FOUND and TWICE; if several backends know the domain, to the one that runs it. A domain that is
  * off on one backend may run on another that has not answered, which yields RESOLVE_UNREACHABLE. Peers, however, need
  * not answer if resolve_is_off(). */
-ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index);
+[[nodiscard]] ResolveOutcome resolve_decide(const Lookup *lookups, size_t n, size_t *ret_index);
 
 /* True if the domain is off and no other host can run it. */
 bool resolve_is_off(const Lookup *lookup);

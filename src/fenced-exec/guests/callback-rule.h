@@ -86,5 +86,5 @@ typedef struct CopyTime {
 } CopyTime;
 
 /* first_usec: when the request's first copy arrived. */
-CallbackDecision callback_decide(
+[[nodiscard]] CallbackDecision callback_decide(
         const CallbackFacts *facts, uint64_t first_usec, CopyTime copy, uint64_t now_usec);

@@ -67,7 +67,8 @@ void multicast_look_up(MulticastRequests *all, const MulticastCopy *copy, Policy
 
 /* Unless the step is CALLBACK_WAIT, call it only once for a copy. With a step other than CALLBACK_NOW, the copy needs no audit record.
  * In the result, is_sole is also set if an earlier round's callback has failed, since no other host has answered that. */
-CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *copy, bool is_local_only);
+[[nodiscard]] CallbackDecision multicast_decide(
+        MulticastRequests *all, const MulticastCopy *copy, bool is_local_only);
 
 /* The guest has not taken the callback for this copy. deadline_usec: that of its decision. */
 void multicast_callback_failed(MulticastRequests *all, const MulticastCopy *copy, uint64_t deadline_usec);

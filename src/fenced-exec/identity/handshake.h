@@ -41,22 +41,23 @@ typedef struct Handshake {
  * requires FX2 and at least SHA-256. challenge_hash is for v1: SHA-256 for WIRE_STREAM, the configured one for
  * multicast. *handshake need not be initialized. If the packet can be decoded, handshake->request is valid for the audit record even if
  * the packet is refused. */
-bool handshake_open(Handshake *handshake, WireKind kind, const uint8_t packet[static WIRE_PACKET_SIZE],
-        const Keyring *keys, HashType minimum, HashType challenge_hash, const char **ret_reason);
+[[nodiscard]] bool handshake_open(Handshake *handshake, WireKind kind,
+        const uint8_t packet[static WIRE_PACKET_SIZE], const Keyring *keys, HashType minimum,
+        HashType challenge_hash, const char **ret_reason);
 
 /* Responds to the guest's challenge and derives ours from 32 random bytes. Refuses a challenge that a host made with
  * any key in the keyring (reflection), that belongs to the other protocol, or that in v1 could be the start of a packet
  * (signing oracle). */
-bool handshake_prove(Handshake *handshake, const Keyring *keys,
+[[nodiscard]] bool handshake_prove(Handshake *handshake, const Keyring *keys,
         const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], const uint8_t random[static 32],
         uint8_t ret_response[static WIRE_MAC_SIZE], uint8_t ret_challenge[static WIRE_CHALLENGE_SIZE],
         const char **ret_reason);
 
 /* Verifies the guest's response to our challenge. */
-bool handshake_commit(
+[[nodiscard]] bool handshake_commit(
         Handshake *handshake, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason);
 
 /* Computes the tag that authenticates the reply to an FX2 guest. Works once per handshake: false the second time,
  * before COMMITTED, and in v1, which has no tags. */
-bool handshake_sign_reply(
+[[nodiscard]] bool handshake_sign_reply(
         Handshake *handshake, const void *body, size_t size, uint8_t ret_tag[static WIRE_MAC_SIZE]);

@@ -105,13 +105,14 @@ typedef enum IdentifyStatus {
 bool identify_is_local_only(const Identities *all, RequestFormat format);
 
 /* At Open. labels: also fetch those of the domain at a channel or CID. */
-IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+[[nodiscard]] IdentifyStatus identify(
+        Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
 
 /* True if LocalGuestsOnly=yes refuses a datagram for the interface on which it has arrived. */
 bool identify_is_on_wrong_interface(const Identify *i);
 
 /* Whether the requester seems to be a guest of this host, whatever LocalGuestsOnly= says. It proves nothing, and identifies no domain. */
-IdentifyStatus identify_is_guest(Identify *i, uint64_t deadline_usec);
+[[nodiscard]] IdentifyStatus identify_is_guest(Identify *i, uint64_t deadline_usec);
 
 /* True from Prove on if the requester's domain is known or will be, at least as the likely one. */
 bool identify_has_domain(const Identify *i);
@@ -128,6 +129,6 @@ bool identify_is_same_peer(const Identify *i, int fd);
 const char *identify_check_port(Identify *i, int fd);
 
 /* At Commit, after identify_check_port(): identifies the domain if that was not possible at Open. */
-IdentifyStatus identify_late(Identify *i, uint64_t deadline_usec, const char **ret_reason);
+[[nodiscard]] IdentifyStatus identify_late(Identify *i, uint64_t deadline_usec, const char **ret_reason);
 
 void identify_done(Identify *i);

@@ -55,7 +55,7 @@ DEFINE_CLEANUP(Keyring *, keyring_unref)
 size_t keyring_size(const Keyring *k); /* keys, not names */
 /* In the order of the names, NAME before NAME.next. NULL after the last. */
 const KeyringKey *keyring_at(const Keyring *k, size_t index);
-bool keyring_has(const Keyring *k, const char *name);
+[[nodiscard]] bool keyring_has(const Keyring *k, const char *name);
 /* NULL if there is no such key. Borrowed from the keyring. */
 const AuthKey *keyring_get(const Keyring *k, const char *name);
 
@@ -72,4 +72,5 @@ const KeyringKey *keyring_find(const Keyring *k, const uint8_t packet[static WIR
 size_t keyring_v1_files(const Keyring *k, char *buffer, size_t size);
 
 /* Detects reflection: true if a host made this challenge with any of these keys. */
-bool keyring_is_host_challenge(const Keyring *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
+[[nodiscard]] bool keyring_is_host_challenge(
+        const Keyring *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);

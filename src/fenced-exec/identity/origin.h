@@ -26,7 +26,7 @@ typedef struct PeerProcess {
 int peer_process_from_socket(int fd, PeerProcess *ret);
 
 /* 1 if it is alive, 0 if it is dead, negative errno if that is unknown. */
-int peer_process_is_alive(int pidfd);
+[[nodiscard]] int peer_process_is_alive(int pidfd);
 
 typedef enum RequestFormat {
         FORMAT_STREAM, /* tcp: a packet, then challenges */

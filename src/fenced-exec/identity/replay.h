@@ -32,7 +32,7 @@ size_t replay_ring_size(const ReplayRing *ring);
 /* An empty ring in memory. */
 int replay_ring_new(ReplayRing **ret);
 
-bool replay_ring_is_valid(const ReplayRing *ring);
+[[nodiscard]] bool replay_ring_is_valid(const ReplayRing *ring);
 
 typedef struct Replay Replay;
 
@@ -43,7 +43,7 @@ DEFINE_CLEANUP(Replay *, replay_free)
 
 /* True if the packet was not seen before; records it. Verify the MAC first, or unauthenticated clients could flush old
  * packets from the ring. */
-bool replay_is_fresh(Replay *replay, const uint8_t packet[static WIRE_PACKET_SIZE]);
+[[nodiscard]] bool replay_is_fresh(Replay *replay, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
 const ReplayRing *replay_ring(const Replay *replay);
 

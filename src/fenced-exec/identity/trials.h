@@ -29,4 +29,5 @@ int trials_begin(Trials *all, uint64_t *ret_token);
 int trials_get(Trials *all, uint64_t token);
 
 /* True if the request is a trial, also one with an unknown token. callback: the socket of fenced-callback. */
-bool trials_take(Trials *all, RequestFormat format, const uint8_t *bytes, const char *callback);
+[[nodiscard]] bool trials_take(
+        Trials *all, RequestFormat format, const uint8_t *bytes, const char *callback);

@@ -29,5 +29,5 @@ LookupResult lookup_result_of(const QueryResult *result, const char *text, const
  * result, the policy must allow the text itself (as a name or UUID), the cached domain, or one of the lookups.
  * Never= must then protect none of the domains that were found or, if there is none, not the cached one.
  * *ret_reason explains the verdict. */
-Verdict authorize_target(const Policy *policy, const Requester *requester, Action action,
+[[nodiscard]] Verdict authorize_target(const Policy *policy, const Requester *requester, Action action,
         const LookupResult *found, Reason *ret_reason);

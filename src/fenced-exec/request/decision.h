@@ -68,13 +68,13 @@ typedef struct Decision {
         bool needs_proof; /* the termination of one instance is not enough */
 } Decision;
 
-Step decision_located(Decision *d, const Located *located, uint64_t now_usec);
-Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec);
+[[nodiscard]] Step decision_located(Decision *d, const Located *located, uint64_t now_usec);
+[[nodiscard]] Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec);
 /* Replaces the steps up to the operation, if an earlier attempt of the same request has terminated an instance. is_final:
  * see CompletedRequest. */
-Step decision_repeated(Decision *d, bool is_final);
-Step decision_proven(Decision *d);
-Step decision_blocked(Decision *d, uint64_t now_usec);
+[[nodiscard]] Step decision_repeated(Decision *d, bool is_final);
+[[nodiscard]] Step decision_proven(Decision *d);
+[[nodiscard]] Step decision_blocked(Decision *d, uint64_t now_usec);
 
 /* The lock that a reboot takes on the owning host between termination and start. power: POWER_OFF if only that host has the disks. */
 StartLock decision_restart_lock(bool is_shared, bool listed_elsewhere);

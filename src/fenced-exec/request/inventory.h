@@ -56,7 +56,7 @@ void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flag
 void inventory_clear(Inventory *inventory, uint32_t node, DomainFlags flags);
 
 void inventory_set_complete(Inventory *inventory, uint32_t node, bool complete);
-bool inventory_is_complete(const Inventory *inventory, uint32_t node);
+[[nodiscard]] bool inventory_is_complete(const Inventory *inventory, uint32_t node);
 /* Counts the node's entries with all these flags. uuid: NULL for any. */
 size_t inventory_count(const Inventory *inventory, uint32_t node, const char *uuid, DomainFlags flags);
 /* Sets `listed` in each lookup, for the domains with this name or this UUID. */
@@ -64,15 +64,15 @@ void inventory_annotate(
         const Inventory *inventory, const char *name, const char *uuid, Lookup *lookups, size_t n);
 /* The node's entry with the name and UUID of this record, or NULL. */
 const KnownDomain *inventory_get(const Inventory *inventory, uint32_t node, const WorkerRecord *record);
-bool inventory_is_on_peer(const Inventory *inventory, const char *name, const char *uuid);
+[[nodiscard]] bool inventory_is_on_peer(const Inventory *inventory, const char *name, const char *uuid);
 
 /* Appends the targets that an answer to LIST lacks: the domains of the hosts that have not answered, and each stopped transient domain that
  * was the last to have its name. The caller frees *ret, which the list borrows. It is NULL if nothing was appended. */
 int inventory_complete(const Inventory *inventory, QueryResult *list, WorkerRecord **ret);
 /* The domain that had this name or UUID last. */
-bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret);
+[[nodiscard]] bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret);
 /* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */
-bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain);
+[[nodiscard]] bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain);
 /* Finds up to `max` UUIDs that have had this name. */
 size_t inventory_uuids(
         const Inventory *inventory, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
@@ -96,8 +96,9 @@ uint64_t inventory_lock_exempt(
         const Inventory *inventory, const Backends *backends, const FenceRequest *request);
 
 /* True if the node has reported a start of a domain with this name or UUID after that time (CLOCK_BOOTTIME). */
-bool inventory_has_started(
+[[nodiscard]] bool inventory_has_started(
         const Inventory *inventory, uint32_t node, const FenceRequest *request, int64_t since_usec);
 
 /* True if a peer has had the domain running since it migrated away from this host (CLOCK_REALTIME). */
-bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec);
+[[nodiscard]] bool inventory_has_arrived(
+        const Inventory *inventory, const char *uuid, uint64_t departed_usec);

@@ -22,7 +22,7 @@ typedef struct NodeCheckRequest {
 } NodeCheckRequest;
 
 /* Borrows the requester and the report. Never calls `done` before it returns. */
-int node_check_new(Dispatcher *dispatcher, const NodeCheckRequest *request, NodeCheck **ret);
+[[nodiscard]] int node_check_new(Dispatcher *dispatcher, const NodeCheckRequest *request, NodeCheck **ret);
 /* Accepts NULL, returns NULL. */
 NodeCheck *node_check_free(NodeCheck *check);
 

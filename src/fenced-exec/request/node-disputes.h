@@ -8,4 +8,4 @@
 
 /* Records the outcome of a comparison, whichever of the two hosts has made the claim. */
 void node_dispute_set(const Policy *policy, uint32_t peer, const NodeClaim *claim, bool is_disputed);
-bool node_dispute_exists(const Policy *policy, uint32_t peer, const NodeClaim *claim);
+[[nodiscard]] bool node_dispute_exists(const Policy *policy, uint32_t peer, const NodeClaim *claim);

@@ -21,7 +21,7 @@ bool request_node_is_found(
 
 /* For an authorized request: whether Nodes= or a witness says that the domain is not what the requester means. 
  * known: the domain that had this name last, or NULL. */
-Objection request_find_objection(
+[[nodiscard]] Objection request_find_objection(
         const RequestContext *request, const QueryResult *result, const CachedLocation *known);
 
 /* For a lookup with the request's claim: records what the peers have said. If one disputes it, or did so and has not

@@ -14,10 +14,10 @@ typedef struct WitnessedLookup {
         size_t n_interfaces;
 } WitnessedLookup;
 
-DomainStop witnesses_find_stop(const Dispatcher *dispatcher, const WitnessedLookup *lookup);
+[[nodiscard]] DomainStop witnesses_find_stop(const Dispatcher *dispatcher, const WitnessedLookup *lookup);
 
 /* Ends the sightings that the lookup outdates, and adds what the bridges of a stopped domain have seen. */
-DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup);
+[[nodiscard]] DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup);
 
 /* requester: see sightings_add(). */
 void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sighting *list, size_t n);
@@ -31,4 +31,4 @@ typedef struct Objection {
         const char *advice;
 } Objection;
 
-Objection witnesses_explain(const Dispatcher *dispatcher, const Sighting *s);
+[[nodiscard]] Objection witnesses_explain(const Dispatcher *dispatcher, const Sighting *s);

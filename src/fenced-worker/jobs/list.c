@@ -73,7 +73,7 @@ static void fill_macs(const char *xml, WorkerRecord *record) {
 }
 
 static bool needs_macs(const Job *job, const WorkerRecord *record) {
-        return job->input.flags & WORKER_JOB_MACS && record->state == VIR_DOMAIN_RUNNING;
+        return job->input.flags & WORKER_JOB_MACS && record->state == WORKER_STATE_RUNNING;
 }
 
 static void fill_details(Libvirt *libvirt, const Job *job, virDomainPtr domain, WorkerRecord *record) {
@@ -151,8 +151,8 @@ static bool add_if_killed(const char *uuid, void *userdata) {
         WorkerRecord *record = memset(&records[listing->n++], 0, sizeof(*records));
         COPY_STRING(record->name, last.request.name);
         COPY_STRING(record->uuid, uuid);
-        record->state =
-                intent_was_killed(&last, listing->libvirt->uri) ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
+        record->state = intent_was_killed(&last, listing->libvirt->uri) ? WORKER_STATE_SHUTOFF
+                                                                        : WORKER_STATE_RUNNING;
         if (job->input.flags & WORKER_JOB_LABELS)
                 COPY_STRING(record->labels, last.labels);
         qsort(records, listing->n, sizeof(*records), compare_records);

@@ -7,7 +7,7 @@
 #include "libvirt/connection.h"
 #include "worker/intent-log.h"
 
-StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *record);
+[[nodiscard]] StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *record);
 
 /* asked_usec, reply_usec: see start_permit_end(). */
 void permit_set(

@@ -17,7 +17,8 @@ typedef enum LockResult {
 
 /* Waits for the domain's intent file. An off request cancels the start that another worker waits for, see start_cancel(). A reboot waits
  * for that start only if its own request does. */
-LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, HeldStart *cancelled);
+[[nodiscard]] LockResult libvirt_lock_domain(
+        Libvirt *libvirt, Job *job, IntentFile *ret, HeldStart *cancelled);
 
 /* With that lock: waits for a start that no worker waits for. last: the content of the intent file. */
-LockResult libvirt_await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last);
+[[nodiscard]] LockResult libvirt_await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last);

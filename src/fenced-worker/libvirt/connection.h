@@ -74,10 +74,11 @@ void libvirt_check_change(Libvirt *libvirt, Job *job);
 
 /* Every change of a domain goes through here. Calls change_domain(), directly or through fenced-change if the connection is
  * read-only. Only fenced-change saves live definitions. */
-ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind);
+[[nodiscard]] ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind);
 
 /* The same for a kill of a quiet domain. Its reply may be CHANGE_EXITED, and is an error if none comes by the deadline. */
-ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec);
+[[nodiscard]] ChangeReply libvirt_kill_quiet(
+        Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec);
 
 /* What is left until budget_end_usec. */
 uint32_t libvirt_budget_msec(const Libvirt *libvirt);
@@ -86,4 +87,4 @@ uint32_t libvirt_budget_msec(const Libvirt *libvirt);
 bool libvirt_await_destroy(Libvirt *libvirt, uint64_t deadline_usec);
 
 /* For the requests to fenced-change that need no libvirt. ret_fd is optional. */
-ChangeReply libvirt_ask_helper(Libvirt *libvirt, const ChangeRequest *request, int *ret_fd);
+[[nodiscard]] ChangeReply libvirt_ask_helper(Libvirt *libvirt, const ChangeRequest *request, int *ret_fd);

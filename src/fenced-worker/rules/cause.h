@@ -103,7 +103,7 @@ typedef struct CauseDetails {
 enum { CAUSE_TEXT_SIZE = 1024, CAUSE_DISKS_SIZE = 112 };
 
 /* True if its text has CauseDetails.disks, should there be any. */
-bool cause_names_disks(Cause cause);
+[[nodiscard]] bool cause_names_disks(Cause cause);
 
 /* A sentence without its period. If the cause needs libvirt and there are no such disks, a clause about the domain. */
 void cause_describe(Cause cause, const CauseDetails *details, char ret[static CAUSE_TEXT_SIZE]);

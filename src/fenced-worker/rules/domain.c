@@ -124,7 +124,7 @@ Knowledge domain_locate(Evaluation *e) {
 }
 
 static bool is_marked_as_away(Evaluation *e) {
-        MigrationState state = (MigrationState) fact_markers(e).state;
+        MigrationState state = fact_markers(e).state;
 
         return state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN;
 }
@@ -142,7 +142,7 @@ static Cause departure_in_log(Evaluation *e, bool has_arrived) {
         if (log.is_accounted || (log.end == LOG_END_ARRIVAL && has_arrived))
                 return CAUSE_NONE;
         return causes[stop_find_departure(
-                (LogEnd) log.end, e->site->is_only_host, fact_markers(e).hook_is_active)];
+                log.end, e->site->is_only_host, fact_markers(e).hook_is_active)];
 }
 
 Cause domain_departure(Evaluation *e, bool has_arrived) {
@@ -325,7 +325,7 @@ StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
 }
 
 static MigrationJob job_in_status(Evaluation *e) {
-        switch ((StatusJob) fact_status(e).job) {
+        switch (fact_status(e).job) {
         case STATUS_JOB_OTHER:
         case STATUS_JOB_SNAPSHOT:
                 return MIGRATION_JOB_NONE;

@@ -45,31 +45,31 @@ typedef struct StartBasis {
 StartBasis domain_assess_start(Evaluation *e, bool is_exclusive);
 
 /* For a domain that has stopped here: why it may have left for another host, or CAUSE_NONE. has_arrived: it was seen to run here. */
-Cause domain_departure(Evaluation *e, bool has_arrived);
+[[nodiscard]] Cause domain_departure(Evaluation *e, bool has_arrived);
 
 /* The same for a host that may not be a peer, and so cannot be asked. */
-bool domain_may_run_outside(Evaluation *e);
+[[nodiscard]] bool domain_may_run_outside(Evaluation *e);
 
 /* For an active domain, while libvirt answers. */
 MigrationJob domain_migration_job(Evaluation *e);
 
 /* True if the other hosts must be asked in spite of this result of domain_assess(); see WorkerMigration. */
-bool domain_may_have_twin(Evaluation *e, Knowledge knowledge);
+[[nodiscard]] bool domain_may_have_twin(Evaluation *e, Knowledge knowledge);
 
 /* For a domain with this result: true if a managed save image is known to exist. */
-bool domain_is_saved(Evaluation *e, Knowledge knowledge);
+[[nodiscard]] bool domain_is_saved(Evaluation *e, Knowledge knowledge);
 
 /* Without libvirt: why a noted fence would not keep the domain from resuming, or CAUSE_NONE. */
-Cause domain_image_obstacle(Evaluation *e);
+[[nodiscard]] Cause domain_image_obstacle(Evaluation *e);
 
 /* A rule that relies on the lack of both an image and a process calls this before it looks for processes. */
 void domain_read_image(Evaluation *e);
 
 /* For a list, which is no proof: false only if the domain's QEMU is not running here. Needs no process table. */
-bool domain_is_listed_as_running(Evaluation *e);
+[[nodiscard]] bool domain_is_listed_as_running(Evaluation *e);
 
 /* Only a domain that runs, and is not paused, may send requests: the destination of a migration has the same UUID. */
-bool domain_may_ask(Evaluation *e);
+[[nodiscard]] bool domain_may_ask(Evaluation *e);
 
 typedef struct AbsenceQuestion {
         bool fences; /* the fence is noted afterwards, so the hook refuses an image that was not seen */
@@ -77,10 +77,10 @@ typedef struct AbsenceQuestion {
 } AbsenceQuestion;
 
 /* Why this host cannot confirm that it neither runs the domain nor would resume it, or CAUSE_NONE. */
-Cause domain_absence(Evaluation *e, AbsenceQuestion question);
+[[nodiscard]] Cause domain_absence(Evaluation *e, AbsenceQuestion question);
 
 /* Why a write of an instance that has exited may still arrive, or CAUSE_NONE. Read it after the processes. */
-Cause domain_write_obstacle(Evaluation *e);
+[[nodiscard]] Cause domain_write_obstacle(Evaluation *e);
 
 /* During a kill: why a process of the target may still write, or CAUSE_NONE. */
-Cause domain_exit_obstacle(Evaluation *e);
+[[nodiscard]] Cause domain_exit_obstacle(Evaluation *e);

@@ -11,7 +11,7 @@
 #include "qemu/quiet.h"
 
 /* How the termination of a domain on this connection is proven. */
-typedef enum ProofMethod {
+typedef enum ProofMethod : uint8_t {
         /* QEMU other than the local qemu:///system, with a libvirt too old to report a failed kill */
         PROOF_UNAVAILABLE = 0,
         /* The exit of the processes. Only with this method do files, markers and processes say anything. */
@@ -21,7 +21,7 @@ typedef enum ProofMethod {
 
 /* What does not change during a job. */
 typedef struct Site {
-        uint8_t method; /* ProofMethod */
+        ProofMethod method;
         bool is_only_host; /* OnlyHost=yes */
         bool has_peers;
         bool has_one_connection; /* root has opened it, so a query that may hang cannot get another one */
@@ -58,7 +58,7 @@ typedef enum Source {
         _SOURCE_MAX,
 } Source;
 
-typedef enum Lookup {
+typedef enum Lookup : uint8_t {
         LOOKUP_UNANSWERED = 0,
         LOOKUP_ERROR, /* libvirt answers, but with an error */
         LOOKUP_FOUND,
@@ -69,7 +69,7 @@ typedef enum Lookup {
 } Lookup;
 
 /* libvirt's state and reason, as far as the rules tell them apart. */
-typedef enum Condition {
+typedef enum Condition : uint8_t {
         CONDITION_UNKNOWN = 0,
 
         CONDITION_SHUT_OFF,
@@ -117,11 +117,11 @@ static inline bool condition_is_idle(Condition c) {
 }
 
 typedef struct LibvirtFacts {
-        uint8_t lookup; /* Lookup */
-        uint8_t condition; /* Condition, with LOOKUP_FOUND */
+        Lookup lookup;
+        Condition condition; /* with LOOKUP_FOUND */
 } LibvirtFacts;
 
-typedef enum MigrationJob {
+typedef enum MigrationJob : uint8_t {
         MIGRATION_JOB_UNKNOWN = 0,
         MIGRATION_JOB_NONE,
         MIGRATION_JOB_IN,
@@ -132,9 +132,9 @@ typedef enum MigrationJob {
 
 /* The status file, judged by qemu/quiet.h. */
 typedef struct StatusFacts {
-        uint8_t exists; /* Presence: libvirt has started the domain, and not cleaned up since */
-        uint8_t activity; /* Activity */
-        uint8_t job; /* StatusJob */
+        Presence exists; /* libvirt has started the domain, and not cleaned up since */
+        Activity activity;
+        StatusJob job;
         bool is_running; /* and not paused */
         bool is_incoming; /* it may still run on the source of a migration */
         bool is_being_destroyed; /* a destroy of ours or a clean-up has not ended, so libvirt begins no start */
@@ -143,13 +143,13 @@ typedef struct StatusFacts {
 } StatusFacts;
 
 typedef struct LogFacts {
-        uint8_t end; /* LogEnd; LOG_END_HERE without a log */
+        LogEnd end; /* LOG_END_HERE without a log */
         bool is_accounted; /* the hook or a worker has recorded where the guest was after `mark` */
         uint64_t mark; /* log_mark() */
 } LogFacts;
 
 /* The process that the PID file names, if that is verified. */
-typedef enum Emulator {
+typedef enum Emulator : uint8_t {
         EMULATOR_UNKNOWN = 0,
         EMULATOR_EXITED, /* libvirt has yet to clean up */
         EMULATOR_PREPARING, /* it is not QEMU yet, or the job does not need to know */
@@ -163,7 +163,7 @@ static inline bool emulator_exists(Emulator emulator) {
 }
 
 typedef struct PidFileFacts {
-        uint8_t emulator; /* Emulator */
+        Emulator emulator;
         bool is_later; /* than the request; see instance_is_later() */
         bool is_restart; /* see instance_is_restart() */
         bool has_old_status; /* libvirt has not written the status for longer than it takes to launch QEMU */
@@ -171,7 +171,7 @@ typedef struct PidFileFacts {
 } PidFileFacts;
 
 /* All processes that write for the guest. */
-typedef enum Processes {
+typedef enum Processes : uint8_t {
         PROCESSES_UNKNOWN = 0,
         PROCESSES_NONE,
         PROCESSES_RUNNING,
@@ -180,7 +180,7 @@ typedef enum Processes {
 } Processes;
 
 /* What the instances that have exited on this host have left for disks that another machine can reach; see writes/write-rule.h. */
-typedef enum Writes {
+typedef enum Writes : uint8_t {
         WRITES_UNKNOWN = 0,
         WRITES_PENDING, /* one may still arrive */
         WRITES_ENDED,
@@ -188,7 +188,7 @@ typedef enum Writes {
 } Writes;
 
 /* The QEMU of the instance that a kill is about. */
-typedef enum TargetState {
+typedef enum TargetState : uint8_t {
         TARGET_UNIDENTIFIED = 0, /* so only the process table can prove its exit */
         TARGET_ALIVE,
         TARGET_EXITED,
@@ -197,12 +197,12 @@ typedef enum TargetState {
 } TargetState;
 
 typedef struct TargetFacts {
-        uint8_t state; /* TargetState */
+        TargetState state;
         int32_t pid;
 } TargetFacts;
 
 typedef struct MarkerFacts {
-        uint8_t state; /* MigrationState, without a marker that a kill has shown to be stale */
+        MigrationState state; /* without a marker that a kill has shown to be stale */
         bool hook_is_active;
         bool has_stopped_recently; /* within EndedHereSec= */
         bool has_stayed_here; /* it has never been on another host; see migration_state_has_migrated() */
@@ -210,7 +210,7 @@ typedef struct MarkerFacts {
 } MarkerFacts;
 
 /* Our last operation on the domain. */
-typedef enum LastOperation {
+typedef enum LastOperation : uint8_t {
         LAST_OPERATION_NONE = 0, /* or one that says nothing any more */
         LAST_OPERATION_UNFINISHED,
         LAST_OPERATION_KILL, /* whose reply can be repeated; see intent_was_killed() */
@@ -219,7 +219,7 @@ typedef enum LastOperation {
 } LastOperation;
 
 /* What has become of the domain's last instance on this host. */
-typedef enum LastInstance {
+typedef enum LastInstance : uint8_t {
         LAST_INSTANCE_UNKNOWN = 0,
         LAST_INSTANCE_KILLED, /* by us, within DEFINITION_KEEP_SEC */
         LAST_INSTANCE_KEPT, /* the same for a transient domain, whose definition was saved */
@@ -228,9 +228,9 @@ typedef enum LastInstance {
 } LastInstance;
 
 typedef struct IntentFacts {
-        uint8_t operation; /* LastOperation */
+        LastOperation operation;
         int32_t recent_pid; /* of the instance that we have killed within EndedHereSec=, and not replaced */
-        uint8_t last_instance; /* LastInstance */
+        LastInstance last_instance;
 } IntentFacts;
 
 /* libvirt's lifecycle events during a kill. They arrive whenever the worker waits, and are not forgotten with the observations. */
@@ -244,7 +244,7 @@ typedef struct Events {
 } Events;
 
 /* What became of the last action. */
-typedef enum ActionOutcome {
+typedef enum ActionOutcome : uint8_t {
         OUTCOME_FAILED = 0, /* another attempt may work */
         OUTCOME_REFUSED, /* nothing was done */
         OUTCOME_DONE,
@@ -260,34 +260,34 @@ typedef struct Facts {
         uint32_t observed; /* a bit for each Source that has been asked */
 
         LibvirtFacts libvirt;
-        uint8_t job; /* MigrationJob */
-        uint8_t monitor_answers; /* Presence: QEMU answers that query in the time that an abort would get */
-        uint8_t last_job_was_out; /* Presence; libvirtd forgets it when it restarts */
-        uint8_t image; /* Presence of a managed save image, by libvirt's cached flag */
-        uint8_t is_persistent; /* Presence */
-        uint8_t daemon_answers; /* Presence: libvirt accepts a new connection */
+        MigrationJob job;
+        Presence monitor_answers; /* QEMU answers that query in the time that an abort would get */
+        Presence last_job_was_out; /* libvirtd forgets it when it restarts */
+        Presence image; /* of a managed save image, by libvirt's cached flag */
+        Presence is_persistent;
+        Presence daemon_answers; /* libvirt accepts a new connection */
 
-        uint8_t definition; /* Lookup, among the definitions and status files */
+        Lookup definition; /* among the definitions and status files */
         StatusFacts status;
-        uint8_t image_file; /* Presence */
+        Presence image_file;
         LogFacts log;
 
         PidFileFacts pid_file;
-        uint8_t processes; /* Processes */
+        Processes processes;
         TargetFacts target;
-        uint8_t exit; /* Processes of the target, after waiting for them until the deadline */
-        uint8_t corosync; /* Presence */
+        Processes exit; /* of the target, after waiting for them until the deadline */
+        Presence corosync;
 
         MarkerFacts markers;
-        uint8_t start; /* Presence of a hook or lease that precedes a start */
+        Presence start; /* of a hook or lease that precedes a start */
         IntentFacts intent;
 
         bool has_local_storage; /* so no other host can reach a writable disk */
-        uint8_t writes; /* Writes, after waiting for them until the deadline */
+        Writes writes; /* after waiting for them until the deadline */
 
         /* These need no source. */
         Events events;
-        uint8_t outcome; /* ActionOutcome */
+        ActionOutcome outcome;
         bool is_granted;
 } Facts;
 
@@ -344,5 +344,5 @@ static inline bool libvirt_answers(Evaluation *e) {
 }
 
 static inline Condition fact_condition(Evaluation *e) {
-        return (Condition) fact_libvirt(e).condition;
+        return fact_libvirt(e).condition;
 }

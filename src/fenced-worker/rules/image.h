@@ -6,15 +6,15 @@
 #include "rules/deciding.h"
 
 /* In case of an image that was not seen. The hook may have yet to run. */
-KillStep image_note_fence(Deciding *d);
+[[nodiscard]] KillStep image_note_fence(Deciding *d);
 
-KillStep image_after_note(Deciding *d);
+[[nodiscard]] KillStep image_after_note(Deciding *d);
 
-KillStep image_clear(Deciding *d);
+[[nodiscard]] KillStep image_clear(Deciding *d);
 
-KillStep image_after_set_aside(Deciding *d);
+[[nodiscard]] KillStep image_after_set_aside(Deciding *d);
 
 /* libvirt may have restored the domain before its image was set aside. */
-KillStep image_confirm(Deciding *d);
+[[nodiscard]] KillStep image_confirm(Deciding *d);
 
-KillStep image_clear_found_off(Deciding *d, Finding finding);
+[[nodiscard]] KillStep image_clear_found_off(Deciding *d, Finding finding);

@@ -145,10 +145,11 @@ StoredProgress kill_progress_store(const KillProgress *progress);
 KillProgress kill_progress_resume(StoredProgress stored);
 
 /* now_usec: CLOCK_MONOTONIC. */
-KillStep kill_decide(Evaluation *e, const KillRequest *request, KillProgress progress, uint64_t now_usec);
+[[nodiscard]] KillStep kill_decide(
+        Evaluation *e, const KillRequest *request, KillProgress progress, uint64_t now_usec);
 
 /* Why a migration, or a write of an earlier instance, would make an off request fail now, or CAUSE_NONE. */
-Cause kill_predict(Evaluation *e);
+[[nodiscard]] Cause kill_predict(Evaluation *e);
 
 /* Whether the other hosts may have an instance after a kill that has ended with this progress. age_usec: of the target; 0 if unknown. */
 WorkerMigration kill_migration(const KillProgress *progress, uint64_t age_usec);

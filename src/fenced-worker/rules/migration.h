@@ -32,13 +32,13 @@ typedef enum Settlement {
 uint64_t migration_abort_deadline(const Deciding *d);
 
 /* The log tells the aborted migration from a later one. */
-bool migration_was_aborted_early(const Deciding *d);
+[[nodiscard]] bool migration_was_aborted_early(const Deciding *d);
 
 /* may_abort: false before the kill has begun. An outgoing migration then counts as settled, since it can still be aborted. */
 Settlement migration_settle(const Deciding *d, bool may_abort, Cause *ret_cause);
 
 /* Returns false with the step if the domain is not ready for a kill to begin. */
-bool migration_settles_without_abort(Deciding *d, KillStep *ret);
+[[nodiscard]] bool migration_settles_without_abort(Deciding *d, KillStep *ret);
 
 /* libvirt resumes the source in the same way if the destination has not confirmed, and may be running the guest too. */
-bool migration_may_be_split(const Deciding *d);
+[[nodiscard]] bool migration_may_be_split(const Deciding *d);

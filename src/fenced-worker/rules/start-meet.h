@@ -31,6 +31,6 @@ typedef enum MeetStep {
 } MeetStep;
 
 /* While another worker has the domain's lock, and waits for its start. */
-MeetStep start_meet_awaited(PendingEvaluation *e, const Meeting *m);
+[[nodiscard]] MeetStep start_meet_awaited(PendingEvaluation *e, const Meeting *m);
 /* With the lock, for a start that no worker waits for. */
-MeetStep start_meet_held(PendingEvaluation *e, const Meeting *m);
+[[nodiscard]] MeetStep start_meet_held(PendingEvaluation *e, const Meeting *m);

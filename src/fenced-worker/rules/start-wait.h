@@ -55,9 +55,10 @@ typedef struct WaitStep {
 } WaitStep;
 
 /* until_usec: when the wait ends, unless libvirt is starting the domain then. */
-StartWait start_wait_begin(const HeldStart *held, bool is_for_on, uint64_t now_usec, uint64_t until_usec);
+[[nodiscard]] StartWait start_wait_begin(
+        const HeldStart *held, bool is_for_on, uint64_t now_usec, uint64_t until_usec);
 /* `held` is the record as the request has added it. */
-WaitStep start_wait_decide(PendingEvaluation *e, const HeldStart *held, StartWait wait);
+[[nodiscard]] WaitStep start_wait_decide(PendingEvaluation *e, const HeldStart *held, StartWait wait);
 
 /* The end of a wait in which an attempt was just seen. Another attempt may follow one that has failed, for example with a new libvirt
  * daemon. */

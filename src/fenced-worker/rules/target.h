@@ -6,19 +6,19 @@
 #include "rules/deciding.h"
 
 /* Why the files do not allow signals for this process, or CAUSE_NONE. */
-Cause target_signal_obstacle(Evaluation *e, int32_t pid);
+[[nodiscard]] Cause target_signal_obstacle(Evaluation *e, int32_t pid);
 
-KillStep target_after_signal(Deciding *d);
+[[nodiscard]] KillStep target_after_signal(Deciding *d);
 
 /* libvirt's state shows neither a migration, nor a save or a restore. */
-bool target_looks_quiet(Evaluation *e);
+[[nodiscard]] bool target_looks_quiet(Evaluation *e);
 
 /* One attempt to end the target. */
-KillStep target_end(Deciding *d);
+[[nodiscard]] KillStep target_end(Deciding *d);
 
-KillStep target_after_abort(Deciding *d);
+[[nodiscard]] KillStep target_after_abort(Deciding *d);
 
-KillStep target_after_destroy(Deciding *d);
+[[nodiscard]] KillStep target_after_destroy(Deciding *d);
 
 /* Events are ordered: once the stop event has arrived, so have all earlier ones. A domain that was still starting may emit none. */
-KillStep target_after_await_stop(Deciding *d);
+[[nodiscard]] KillStep target_after_await_stop(Deciding *d);

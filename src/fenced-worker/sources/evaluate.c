@@ -117,7 +117,7 @@ void observer_explain(const Observer *o, Cause cause) {
                 .error = o->error,
                 .storage = o->storage,
                 .disks = disks,
-                .activity = activity_describe((Activity) o->facts.status.activity),
+                .activity = activity_describe(o->facts.status.activity),
                 .pid = (int) o->found_pid,
                 .may_be_absent = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT };
         char text[CAUSE_TEXT_SIZE];

@@ -12,7 +12,7 @@
 enum { LOCATIONS_SIZE_MAX = 4 << 20 };
 
 /* These values are part of CHANGE_LOCATE_DISKS. */
-typedef enum LocationKind {
+typedef enum LocationKind : uint32_t {
         LOCATION_DISK = 1, /* key: a path in the definition, or that of a volume */
         LOCATION_VOLUME =
                 2, /* key: "POOL/VOLUME". Its path is not resolved, but the key of a LOCATION_DISK */
@@ -28,7 +28,7 @@ typedef enum LocationKind {
 } LocationKind;
 
 typedef struct Location {
-        uint32_t kind; /* LocationKind */
+        LocationKind kind;
         int32_t error; /* 0 or a negative errno */
         uint64_t type, device; /* as in ResolvedPath */
         const char *key, *path;

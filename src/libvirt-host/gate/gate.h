@@ -41,18 +41,18 @@ typedef struct Gate {
 } Gate;
 
 /* Returns false if the gate is not enforced now; *ret is set in any case. Reads /etc and /var, so it can stall. */
-bool gate_load(Gate *ret);
+[[nodiscard]] bool gate_load(Gate *ret);
 void gate_done(Gate *gate);
 /* The result of gate_load() alone. Parses no file once the executor has stored a declaration. */
-bool gate_is_enforced(void);
+[[nodiscard]] bool gate_is_enforced(void);
 /* What the gate would hold if it were enforced. */
 void gate_load_lists(Gate *ret);
 
 /* Whether OnlyHost=yes is set, by the files that the executor would load now. Reads /etc and /var, too. */
-bool gate_is_only_host(void);
+[[nodiscard]] bool gate_is_only_host(void);
 
 /* Whether GATE_OPEN exists. */
-bool gate_is_open(void);
+[[nodiscard]] bool gate_is_open(void);
 
 typedef struct GateDomain {
         char uuid[37]; /* "" if the XML is invalid */
@@ -67,4 +67,4 @@ GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_
 /* The contents of GATE_OPEN after the override. */
 #define GATE_OVERRIDDEN "overridden\n"
 
-bool gate_is_overridden(void);
+[[nodiscard]] bool gate_is_overridden(void);

@@ -35,11 +35,11 @@ int held_remove_exactly(const HeldStart *held);
  * VERSION_EXIT_RACE_FIXED. It is a hidden file in GATE_HELD_DIR, which starts no service. held_cancel() removes it too. */
 int standby_add(const HeldStart *held);
 int standby_remove(const char *uuid);
-bool standby_exists(const char *uuid);
+[[nodiscard]] bool standby_exists(const char *uuid);
 /* Fails if it was cancelled, or if the domain has a record. */
 int standby_activate(const char *uuid);
 
-bool held_exists(const char *uuid);
+[[nodiscard]] bool held_exists(const char *uuid);
 /* HELD_NONE if there is no record. */
 HeldStart held_read(const char *uuid);
 /* Visits each record once. */
@@ -64,7 +64,7 @@ void held_note_instance(const char *uuid, const char *name, bool is_ours, bool i
 /* How long ago that was, for either of them. UINT64_MAX if never, or if the clock has gone back behind it. */
 uint64_t held_instance_age(const char *uuid, const char *name);
 /* usec: CLOCK_BOOTTIME. */
-bool held_has_instance_since(const char *uuid, const char *name, uint64_t usec);
+[[nodiscard]] bool held_has_instance_since(const char *uuid, const char *name, uint64_t usec);
 
 /* A start that was given up. The status shows it until held_remove(). */
 typedef struct DroppedStart {

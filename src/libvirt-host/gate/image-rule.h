@@ -19,4 +19,4 @@ typedef struct ImageTimes {
         uint64_t doubt_usec; /* fences until then may be unknown */
 } ImageTimes;
 
-ImageState image_judge(const ImageTimes *times);
+[[nodiscard]] ImageState image_judge(const ImageTimes *times);

@@ -16,4 +16,4 @@ typedef enum LockStage {
 LockStage lock_after_look(LockStage stage, bool may_have_start);
 
 /* For the hook. is_ours: the start is that of fenced-gate. */
-bool lock_refuses_start(LockStage stage, bool is_ours);
+[[nodiscard]] bool lock_refuses_start(LockStage stage, bool is_ours);

@@ -20,11 +20,11 @@
 /* Begins a list whose fences are older than its file. A time of CLOCK_BOOTTIME follows. */
 #define FENCED_BEFORE "before "
 
-ImageState image_state(const char *name, const GateDomain *domain);
+[[nodiscard]] ImageState image_state(const char *name, const GateDomain *domain);
 /* The same for an image that was saved at that time (CLOCK_REALTIME). */
-ImageState image_state_at(const char *name, const GateDomain *domain, uint64_t saved_usec);
+[[nodiscard]] ImageState image_state_at(const char *name, const GateDomain *domain, uint64_t saved_usec);
 /* False only if the directory shows that there is none. */
-bool image_may_exist(const char *name);
+[[nodiscard]] bool image_may_exist(const char *name);
 /* For IMAGE_IN_DOUBT: the cause and the remedies, as a clause and further sentences. */
 enum { DOUBT_TEXT_SIZE = 600, DOUBT_CAUSE_SIZE = 160, NAME_IN_COMMAND_MAX = 64 };
 void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]);
@@ -35,7 +35,7 @@ const char *domain_in_command(const char *name);
 /* Creates GATE_DOUBT, or replaces only its list of hosts. hosts: NULL if unknown, which keeps an existing list. */
 int doubt_write(StateDir gate_dir, const char *hosts);
 /* True if a fence of the domain after that time (CLOCK_REALTIME) may be unknown here. */
-bool doubt_covers(const char *uuid, uint64_t usec);
+[[nodiscard]] bool doubt_covers(const char *uuid, uint64_t usec);
 /* The cause, as a clause. */
 void doubt_explain(char ret[static DOUBT_CAUSE_SIZE]);
 /* CLOCK_BOOTTIME, or 0 if there is no doubt. */
@@ -50,10 +50,10 @@ typedef struct FenceList {
 } FenceList;
 
 /* False if there is no such file in GATE_DIR. One that cannot be read lists all domains. */
-bool fence_list_read(const char *name, FenceList *ret);
+[[nodiscard]] bool fence_list_read(const char *name, FenceList *ret);
 void fence_list_done(FenceList *list);
 /* "fenced all" does not count here. */
-bool fence_list_has(const FenceList *list, const GateDomain *domain);
+[[nodiscard]] bool fence_list_has(const FenceList *list, const GateDomain *domain);
 
 /* These two are durable where possible. */
 int fence_list_store(const FenceList *list);
@@ -86,6 +86,6 @@ int image_job_add(ImageJobKind kind, const char *uuid, const char *name);
 int image_job_result(const char *uuid);
 
 /* For fenced-gate. file: in IMAGE_QUEUE_DIR. False if it is no job. */
-bool image_job_read(const char *file, ImageJob *ret);
+[[nodiscard]] bool image_job_read(const char *file, ImageJob *ret);
 /* Leaves a later job for the same domain in the queue. */
 void image_job_finish(const ImageJob *job, bool succeeded);

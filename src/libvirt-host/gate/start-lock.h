@@ -16,8 +16,8 @@
 #define START_LOCK_USEC (10 * USEC_PER_SEC)
 
 /* Returns 0 or a negative errno. */
-int start_lock_take(const char *uuid);
-bool start_lock_is_held(const char *uuid);
+[[nodiscard]] int start_lock_take(const char *uuid);
+[[nodiscard]] bool start_lock_is_held(const char *uuid);
 /* When it was taken, or 0 if it has no file. */
 uint64_t start_lock_time(const char *uuid);
 /* After a failed attempt. usec: start_lock_time() before that; a start may still rely on that lock. */
@@ -27,7 +27,7 @@ void start_lock_remove(const char *uuid, uint64_t until_usec);
 /* For the hook, which cannot tell LOCK_QUIET from LOCK_ENDED, nor a lock that was released from one that is held. */
 LockStage start_lock_stage(const char *uuid);
 /* True if this file of DIR_INTENTS is a lock. */
-bool start_lock_parse_name(const char *name, char ret_uuid[static WIRE_UUID_SIZE + 1]);
+[[nodiscard]] bool start_lock_parse_name(const char *name, char ret_uuid[static WIRE_UUID_SIZE + 1]);
 
 /* fenced-gate has a lease while libvirt executes its start: a file with the expiry of the lock, or of the time that a single host has. The hook
  * recognizes the start by it, and refuses one that has expired. The executor's file in DIR_RENEWALS has the expiry of the last renewal.

@@ -65,13 +65,13 @@ typedef struct PermitFacts {
 } PermitFacts;
 
 /* The permit that the start of any request needs. */
-StartPermit start_choose_permit(const PermitFacts *facts);
+[[nodiscard]] StartPermit start_choose_permit(const PermitFacts *facts);
 /* When it ends. asked_usec: before the start lock was asked for. reply_usec: the request stays open until then; 0 if it came too late. */
 uint64_t start_permit_end(StartPermit permit, bool has_peers, uint64_t asked_usec, uint64_t reply_usec);
 /* How long a request can wait for a start, given the time that is left until its deadline. */
 uint64_t start_request_wait(uint64_t left_usec);
 /* True if an on request is in time for PERMIT_KILL. replied_usec: when the kill was reported. */
-bool start_follows_off(uint64_t received_usec, uint64_t replied_usec);
+[[nodiscard]] bool start_follows_off(uint64_t received_usec, uint64_t replied_usec);
 
 /* The values of this enum and the next pass from fenced-gate to the workers, so new ones go last. */
 typedef enum StartStage {
@@ -153,7 +153,7 @@ typedef struct WaitFacts {
 } WaitFacts;
 
 /* False if the permit is to end now, before its time. */
-bool start_keeps_permit(const StartProgress *progress, const WaitFacts *facts);
+[[nodiscard]] bool start_keeps_permit(const StartProgress *progress, const WaitFacts *facts);
 
 typedef enum StartDaemon { START_DAEMON_UNASKED = 0, START_DAEMON_SILENT, START_DAEMON_ANSWERS } StartDaemon;
 
@@ -222,7 +222,8 @@ typedef struct StartStep {
         uint64_t expiry_usec; /* START_STEP_ATTEMPT: of the lease; 0 for never */
 } StartStep;
 
-StartStep start_decide(const HeldStart *held, const StartProgress *progress, const StartFacts *facts);
+[[nodiscard]] StartStep start_decide(
+        const HeldStart *held, const StartProgress *progress, const StartFacts *facts);
 
 /* The progress after a step that waits, finishes or drops. */
 StartProgress start_note_step(StartProgress progress, StartStep step);
@@ -242,10 +243,10 @@ StartProgress start_attempt_end(
         const HeldStart *held, StartProgress progress, StartResult result, uint64_t now_usec);
 
 /* The lease of an attempt does not show that. */
-bool start_permit_was_ended(const HeldStart *held, uint64_t now_usec);
+[[nodiscard]] bool start_permit_was_ended(const HeldStart *held, uint64_t now_usec);
 
 /* True if the permit of the record holds only with OnlyHost=yes. */
-bool start_relies_on_only_host(const HeldStart *held, bool was_edited);
+[[nodiscard]] bool start_relies_on_only_host(const HeldStart *held, bool was_edited);
 
 typedef enum StartVeto {
         START_VETO_NONE = 0,
@@ -257,11 +258,11 @@ typedef enum StartVeto {
 
 /* For the hook, each time that it can refuse an attempt. expiry_usec: of the lease, with its renewals. Reads now_usec, was_edited,
  * is_redefined, is_only_host and has_gate of the facts. */
-StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *facts);
+[[nodiscard]] StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *facts);
 
 /* For the hook, when an instance runs under a lease: false if another client must have started it, since the lease's writer has died
  * without a call that libvirt has yet to answer. last: the domain's last progress. */
-bool start_may_own_instance(bool lease_is_held, const StartProgress *last);
+[[nodiscard]] bool start_may_own_instance(bool lease_is_held, const StartProgress *last);
 
 /* What remains of a record after a boot. */
 HeldStart held_after_boot(HeldStart held);
@@ -276,4 +277,4 @@ typedef struct ReplyFacts {
 } ReplyFacts;
 
 /* True if the reboot may be answered now, before its start. held is on record, so the start is made even if the worker is lost. */
-bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *facts);
+[[nodiscard]] bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *facts);

@@ -11,7 +11,7 @@ DomainFiles domain_files_read(const char *name, const char *uuid);
 DomainFiles domain_files_read_after_exit(const char *name, const char *uuid);
 
 /* LOG_END_HERE if there is no log. */
-LogEnd domain_log_end(const char *name, LogInstance *ret_guest);
+[[nodiscard]] LogEnd domain_log_end(const char *name, LogInstance *ret_guest);
 
-Presence domain_has_image(const char *name);
-Presence domain_has_checkpoints(const char *name);
+[[nodiscard]] Presence domain_has_image(const char *name);
+[[nodiscard]] Presence domain_has_checkpoints(const char *name);

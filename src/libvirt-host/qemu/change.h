@@ -17,8 +17,8 @@ static inline void libvirt_domain_freep(virDomainPtr *domain) {
 int libvirt_initialize(void);
 
 /* Return an error reply, with the given message or libvirt's last error. */
-ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
-ChangeReply change_libvirt_failed(void);
+[[nodiscard]] ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
+[[nodiscard]] ChangeReply change_libvirt_failed(void);
 
 typedef struct ChangeContext {
         /* Whether live definitions are saved and used during a reboot. False in a worker, which then does not speed up the kill of a hung
@@ -28,7 +28,7 @@ typedef struct ChangeContext {
         DestroyHandler handler;
 } ChangeContext;
 
-ChangeReply change_domain(
+[[nodiscard]] ChangeReply change_domain(
         virConnectPtr connection, const ChangeContext *context, ChangeKind kind, const char *uuid);
 /* The verb for a change of a domain, such as "kill". */
 const char *change_describe(ChangeKind kind);
@@ -38,7 +38,7 @@ const char *change_describe(ChangeKind kind);
 
 /* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. The error of any start is
  * VIR_ERR_OPERATION_ABORTED if a signal has ended the new QEMU. */
-ChangeReply change_restart(virConnectPtr connection, const char *uuid, const char *xml);
+[[nodiscard]] ChangeReply change_restart(virConnectPtr connection, const char *uuid, const char *xml);
 
 /* Returns a copy of a live definition without what existed only for that instance, or NULL. The
  * caller wipes and frees it. */

@@ -34,5 +34,5 @@ typedef enum SignalResult {
 } SignalResult;
 
 /* Ends a quiet domain, and waits for the exit of QEMU and its helpers. *ret_why is a clause for SIGNAL_REFUSED. */
-SignalResult destroy_by_signals(
+[[nodiscard]] SignalResult destroy_by_signals(
         const char *name, const char *uuid, DestroyHandler handler, const char **ret_why);

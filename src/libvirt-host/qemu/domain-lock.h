@@ -7,10 +7,10 @@
 #include "qemu/pid-file.h"
 
 /* True if the domain's QEMU has exited, and its PID file and status file are still there. */
-bool qemu_has_left_files(const char *name);
+[[nodiscard]] bool qemu_has_left_files(const char *name);
 /* The same, if the present libvirt daemon has yet to clean up. It may also report the domain as running then. The clean-up ends with
  * HOOKS_AFTER_STOP, which this does not show. */
-bool qemu_cleanup_is_pending(const char *name);
+[[nodiscard]] bool qemu_cleanup_is_pending(const char *name);
 
 typedef enum HookOperations {
         HOOKS_BEFORE_START = 1 << 0, /* "migrate", "restore", "prepare" and "start" */
@@ -21,14 +21,14 @@ typedef enum HookOperations {
 } HookOperations;
 
 /* True if libvirt may be waiting for such a hook script of the domain. Without a name: of any. */
-bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
+[[nodiscard]] bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
 
 /* False only if libvirt waits for no program that could delay a start. A script that ends in "exec" loses its arguments, and a start can be
  * queued behind a script for any other domain. */
-bool qemu_may_delay_start(void);
+[[nodiscard]] bool qemu_may_delay_start(void);
 
 /* True if libvirt waits for any program. */
-bool qemu_daemon_has_child(void);
+[[nodiscard]] bool qemu_daemon_has_child(void);
 
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);

@@ -37,11 +37,11 @@ LogInstance log_last_guest(const char *log, size_t size);
 
 /* True if this libvirt daemon has terminated the last QEMU, and then taken that for a crash. It does so when it attributes the exit of the
  * previous QEMU to this one. A destroy is logged with another reason, and after a guest's panic the signal follows the reason. */
-bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon);
-bool log_shows_destroy(const char *log, size_t size);
+[[nodiscard]] bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon);
+[[nodiscard]] bool log_shows_destroy(const char *log, size_t size);
 
 /* How the guest may have left this host. The values are sent to workers. */
-typedef enum LogEnd {
+typedef enum LogEnd : uint8_t {
         LOG_END_UNKNOWN = 0,
         LOG_END_HERE = 1,
         LOG_END_ARRIVAL = 2, /* it may have been the destination of a migration that failed */
@@ -51,7 +51,7 @@ typedef enum LogEnd {
 } LogEnd;
 
 /* aborted_usec: the beginning of a migration that is known to have left the guest here, or 0. */
-LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec);
+[[nodiscard]] LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec);
 
 /* For log_last_guest() of a domain that is shut off: a time after which it has not run here, and at which it ran if it ever did. 0 if unknown. */
 uint64_t log_stopped_since(const LogInstance *instance, uint64_t boot_usec, uint64_t now_usec);
@@ -61,4 +61,4 @@ uint64_t log_mark(const LogInstance *instance);
 
 /* For libvirt's error about a failed start, which ends with what QEMU has logged: true if QEMU has exited without an error of its own. That
  * is all that libvirt shows of a "virsh destroy" during a start. */
-bool start_error_shows_kill(const char *error);
+[[nodiscard]] bool start_error_shows_kill(const char *error);

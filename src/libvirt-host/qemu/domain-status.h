@@ -34,7 +34,7 @@ StartKind status_start_kind(const DomainStatus *status);
 
 /* True under a job other than "start" that concerns only this host. Such a job can stop a guest that was running, but also a
  * QEMU that it has started itself; see job_instance_stop_kind() of the hook. */
-bool status_has_local_job(const DomainStatus *status);
+[[nodiscard]] bool status_has_local_job(const DomainStatus *status);
 
 typedef enum StopKind {
         STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
@@ -45,7 +45,7 @@ typedef enum StopKind {
 } StopKind;
 
 /* For the hook's "stopped". */
-StopKind status_stop_kind(const DomainStatus *status);
+[[nodiscard]] StopKind status_stop_kind(const DomainStatus *status);
 
 /* For the status that an earlier libvirtd left behind. */
 typedef enum RestartState {
@@ -57,7 +57,7 @@ typedef enum RestartState {
 RestartState status_restart_state(const DomainStatus *status);
 
 /* What libvirt may be doing with the memory of a domain. Only the exit of a quiet one proves by itself that the guest has ended. */
-typedef enum Activity {
+typedef enum Activity : uint8_t {
         ACTIVITY_UNKNOWN = 0,
         ACTIVITY_MIGRATION,
         ACTIVITY_SAVE,
@@ -66,7 +66,7 @@ typedef enum Activity {
         _ACTIVITY_MAX,
 } Activity;
 
-Activity status_activity(const DomainStatus *status);
+[[nodiscard]] Activity status_activity(const DomainStatus *status);
 
 /* A clause, such as "it may be migrating". */
 const char *activity_describe(Activity activity);

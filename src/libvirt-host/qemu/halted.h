@@ -13,4 +13,4 @@
 int qemu_may_halt(const char *proc, pid_t pid);
 
 /* False for a process that has exited. */
-bool qemu_is_halted(const char *proc, pid_t pid);
+[[nodiscard]] bool qemu_is_halted(const char *proc, pid_t pid);

@@ -23,11 +23,11 @@ void helper_record_prune(const QemuDomain *qemu);
 
 /* Finds a helper that has not exited, except those of the instance `ignored_qemu_pid` (0: none). Returns 1, 0 if there is none, or a negative
  * errno. */
-int helper_record_find(const QemuDomain *qemu, pid_t ignored_qemu_pid, pid_t *ret_pid);
+[[nodiscard]] int helper_record_find(const QemuDomain *qemu, pid_t ignored_qemu_pid, pid_t *ret_pid);
 
 /* Sends SIGKILL to the helpers of an instance whose QEMU has exited. That QEMU was alive at alive_usec (CLOCK_BOOTTIME), which excludes a later
  * instance with the same PID. */
 void helper_record_kill(const QemuDomain *qemu, pid_t qemu_pid, uint64_t alive_usec);
 
 /* Waits this long (UINT64_MAX: no limit) for each helper of the instance. Returns 1 if all have exited, 0 if not, or a negative errno. */
-int helper_record_wait(const QemuDomain *qemu, pid_t qemu_pid, uint64_t usec);
+[[nodiscard]] int helper_record_wait(const QemuDomain *qemu, pid_t qemu_pid, uint64_t usec);

@@ -12,4 +12,4 @@
  * or a negative errno if the record may be incomplete.
  *
  * Some PID files are below /var/lib/libvirt, whose storage may hang. Unless may_block is set, these yield -EWOULDBLOCK. */
-int helper_search(const QemuDomain *qemu, bool may_block);
+[[nodiscard]] int helper_search(const QemuDomain *qemu, bool may_block);

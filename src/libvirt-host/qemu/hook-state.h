@@ -31,9 +31,9 @@ HookJobFile hook_job_file(const char *uuid);
 /* From "stopped" to "release". libvirt removes the domain's status in between, and can then hang on a dead file server. It begins no start
  * meanwhile. */
 int hook_note_cleanup(const char *name, const char *uuid, bool is_running);
-bool hook_sees_cleanup(const char *uuid);
+[[nodiscard]] bool hook_sees_cleanup(const char *uuid);
 /* domain: a name, a UUID, or "" for any. */
-bool hook_sees_cleanup_of(const char *domain);
+[[nodiscard]] bool hook_sees_cleanup_of(const char *domain);
 
 typedef struct HookPaths {
         const char *script,
@@ -58,10 +58,10 @@ const char *hook_state_to_string(HookState state);
 
 /* For root. */
 
-HookState hook_state(const HookPaths *paths);
+[[nodiscard]] HookState hook_state(const HookPaths *paths);
 
 /* The process that runs the QEMU driver. Returns 1, 0 if there is none, or a negative errno. */
-int hook_find_daemon(const HookPaths *paths, pid_t *ret);
+[[nodiscard]] int hook_find_daemon(const HookPaths *paths, pid_t *ret);
 
 /* Records a call by this process. Does nothing unless it is a daemon that can run the QEMU driver. */
 int hook_record_call(const HookPaths *paths, pid_t caller);
@@ -90,7 +90,7 @@ int hook_report_write(StateDir dir, const HookReport *report);
 HookReport hook_report_read(StateDir dir);
 
 /* True if SELinux is active, and the program lacks the label of our module. */
-bool hook_lacks_policy(const char *program);
+[[nodiscard]] bool hook_lacks_policy(const char *program);
 
 /* True for an SELinux context (USER:ROLE:TYPE[:RANGE]) of this type, or of any type if that is NULL. */
-bool selinux_context_has_type(const char *context, const char *type);
+[[nodiscard]] bool selinux_context_has_type(const char *context, const char *type);

@@ -12,7 +12,7 @@
 
 #include "state/directories.h"
 
-typedef enum MigrationState {
+typedef enum MigrationState : uint8_t {
         MIGRATION_UNKNOWN = 0,
         MIGRATION_OTHER_HOST, /* it migrated out, or never finished migrating in; may be running there */
         MIGRATION_SPLIT_BRAIN, /* the same, and it is running here too. Means OTHER_HOST once stopped here */
@@ -24,14 +24,14 @@ typedef enum MigrationState {
  *
  * The optional *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
  * a hook failure. Always known with STOPPED_HERE. */
-MigrationState migration_state_read(const char *uuid, uint64_t *ret_usec);
+[[nodiscard]] MigrationState migration_state_read(const char *uuid, uint64_t *ret_usec);
 
 /* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
  * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
-bool migration_state_has_migrated(const char *uuid);
+[[nodiscard]] bool migration_state_has_migrated(const char *uuid);
 
 /* True if the domain has migrated away, and no connected host is known to have received it. */
-bool migration_state_is_unaccounted(const char *uuid);
+[[nodiscard]] bool migration_state_is_unaccounted(const char *uuid);
 
 /* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
 enum { MARKER_STAMP_SIZE = 80 };
@@ -59,7 +59,7 @@ int migration_marker_remove(const char *uuid, MigrationMarker markers);
 void stale_marker_record(const char *uuid);
 
 /* True if the hook's current marker is the one recorded as stale. */
-bool stale_marker_is_recorded(const char *uuid);
+[[nodiscard]] bool stale_marker_is_recorded(const char *uuid);
 
 /* Records that say what libvirt's log does not: where the guest was after the line with a log_mark(). Each holds that number.
  *

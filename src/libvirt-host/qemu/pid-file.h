@@ -13,7 +13,7 @@
 int qemu_pid_file_name(const char *domain, char *ret, size_t size);
 
 /* The reverse, in place. Returns false if the name is not that of a PID file. */
-bool qemu_domain_name(char *file);
+[[nodiscard]] bool qemu_domain_name(char *file);
 
 /* A domain, and the directories in which to find its process. */
 typedef struct QemuDomain {
@@ -29,7 +29,7 @@ static inline QemuDomain qemu_domain(const char *name, const char *uuid) {
 }
 
 /* process_has_uuid() for this process and the domain's UUID. */
-int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
+[[nodiscard]] int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
 
 /* Opens a pidfd for the process in the domain's PID file. QEMU can write to that file, so the process must also hold
  * the lock on it or have "-uuid UUID" on its command line. The file is read again once the pidfd is open. Returns
@@ -37,13 +37,13 @@ int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
  * or another negative errno if the check failed. */
 int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid);
 /* True if that succeeds. False does not prove that there is none. */
-bool qemu_has_process(const QemuDomain *qemu);
+[[nodiscard]] bool qemu_has_process(const QemuDomain *qemu);
 
 /* True if the PID file names a process that has exited or halted. libvirt removes the file when it cleans up. */
-bool qemu_pid_file_is_left_over(const QemuDomain *qemu);
+[[nodiscard]] bool qemu_pid_file_is_left_over(const QemuDomain *qemu);
 
 /* True if the process holds the lock on the open PID file. This comes from the kernel, so QEMU cannot fake it. */
-bool qemu_holds_lock(int pid_file, pid_t pid);
+[[nodiscard]] bool qemu_holds_lock(int pid_file, pid_t pid);
 
 /* Returns the descriptor of the PID file, or a negative errno. The PID is not verified. */
 int qemu_pid_file_open(const QemuDomain *qemu, pid_t *ret_pid);

@@ -12,11 +12,11 @@
 int process_next(DIR *dir, pid_t *ret);
 
 /* True if one of its threads is named like a virtual CPU of QEMU: it runs a guest, and is not a wrapper. */
-bool process_has_vcpu(const char *proc, pid_t pid);
+[[nodiscard]] bool process_has_vcpu(const char *proc, pid_t pid);
 
 /* Returns 1 if the file (/proc/PID/cmdline, relative to `dir`) contains "-uuid" followed by `uuid`, 0 if not, -ENODATA
  * if the command line is empty, or a negative errno from open() or read(). */
-int process_has_uuid(int dir, const char *path, const char *uuid);
+[[nodiscard]] int process_has_uuid(int dir, const char *path, const char *uuid);
 
 enum { PROCESS_ARGUMENT_SIZE = 64 };
 
@@ -24,11 +24,11 @@ enum { PROCESS_ARGUMENT_SIZE = 64 };
 int process_get_uuid(int dir, const char *path, char ret[static PROCESS_ARGUMENT_SIZE]);
 
 /* The same for "-incoming", which QEMU gets for an incoming migration or a restore. */
-int process_is_incoming(int dir, const char *path);
+[[nodiscard]] int process_is_incoming(int dir, const char *path);
 
 /* Returns 1 if the file (/proc/PID/status) shows a signal that was sent to the process and that no thread has taken, 0
  * if not, or a negative errno. */
-int process_has_pending(int dir, const char *path, int signal_number);
+[[nodiscard]] int process_has_pending(int dir, const char *path, int signal_number);
 
 typedef struct ProcessStat {
         char comm[64];
@@ -44,19 +44,19 @@ typedef struct ProcessStat {
 int process_stat(int dir, pid_t pid, ProcessStat *ret);
 
 /* True if the process behind the pidfd has exited, or does so within the time. UINT64_MAX: no limit. */
-bool process_exits_within(int pidfd, uint64_t usec);
+[[nodiscard]] bool process_exits_within(int pidfd, uint64_t usec);
 
 /* A zombie counts only once all its threads have exited. */
-bool process_is_kthread_or_zombie(const ProcessStat *s);
+[[nodiscard]] bool process_is_kthread_or_zombie(const ProcessStat *s);
 
 /* True if no thread of the process can return from the kernel again. Call it with the process's own stat. */
-bool process_is_doomed(int dir, pid_t pid, const ProcessStat *s);
+[[nodiscard]] bool process_is_doomed(int dir, pid_t pid, const ProcessStat *s);
 
 /* False for a process that has only been forked, such as a subshell. */
-bool process_has_executed(const ProcessStat *s);
+[[nodiscard]] bool process_has_executed(const ProcessStat *s);
 
 /* True if the name of its executable begins like QEMU's. */
-bool process_is_qemu(const ProcessStat *s);
+[[nodiscard]] bool process_is_qemu(const ProcessStat *s);
 
 /* Reads a PID file: decimal digits and an optional newline. Returns -EBADMSG for other contents, or read()'s error. */
 int process_read_pid(int fd, pid_t *ret);

@@ -11,7 +11,7 @@
 #include "qemu/domain-status.h"
 #include "qemu/migration-state.h"
 
-typedef enum Presence { PRESENCE_UNKNOWN = 0, PRESENCE_NO, PRESENCE_YES, _PRESENCE_MAX } Presence;
+typedef enum Presence : uint8_t { PRESENCE_UNKNOWN = 0, PRESENCE_NO, PRESENCE_YES, _PRESENCE_MAX } Presence;
 
 typedef struct DomainFiles {
         Presence has_status;
@@ -24,13 +24,13 @@ typedef struct DomainFiles {
         char marker_stamp[MARKER_STAMP_SIZE];
 } DomainFiles;
 
-Activity files_activity(const DomainFiles *files);
+[[nodiscard]] Activity files_activity(const DomainFiles *files);
 
 /* after: read after the exit of QEMU. True if that instance was quiet before, and nothing has begun since. */
-bool files_stayed_quiet(const DomainFiles *before, const DomainFiles *after);
+[[nodiscard]] bool files_stayed_quiet(const DomainFiles *before, const DomainFiles *after);
 
 /* The values are sent to workers. */
-typedef enum StatusJob {
+typedef enum StatusJob : uint8_t {
         STATUS_JOB_UNKNOWN = 0,
         STATUS_JOB_UNCONFIRMED = 1, /* the status has no migration, but the log does not rule one out */
         STATUS_JOB_OTHER = 2, /* or none */
@@ -41,4 +41,4 @@ typedef enum StatusJob {
         _STATUS_JOB_MAX,
 } StatusJob;
 
-StatusJob files_job(const DomainFiles *files);
+[[nodiscard]] StatusJob files_job(const DomainFiles *files);

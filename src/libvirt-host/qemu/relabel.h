@@ -11,11 +11,11 @@
 /* The <source> elements of those images, in a definition or a status. domain: may be NULL. */
 xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
 /* False if qemu.conf turns that off for all domains. Needs root. */
-bool libvirt_restores_owners(void);
+[[nodiscard]] bool libvirt_restores_owners(void);
 
 /* Whether the domain's instance on this host has such an image on a shared file system. Root notes that, and every user can read it. */
 int relabel_note(const QemuDomain *qemu, bool has_shared_image);
 /* True if that instance has exited, and libvirt has yet to clean up. Its status file goes only after the labels are restored. */
-bool relabel_is_pending(const char *uuid);
+[[nodiscard]] bool relabel_is_pending(const char *uuid);
 /* Finds a domain for which that is so. */
-bool relabel_find_pending(char ret_uuid[static WIRE_UUID_SIZE + 1]);
+[[nodiscard]] bool relabel_find_pending(char ret_uuid[static WIRE_UUID_SIZE + 1]);

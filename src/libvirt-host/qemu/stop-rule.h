@@ -14,10 +14,10 @@ typedef enum Departure {
 } Departure;
 
 /* For an instance whose end the hook has not recorded. hook_is_active: it is now. */
-Departure stop_find_departure(LogEnd end, bool is_only_host, bool hook_is_active);
+[[nodiscard]] Departure stop_find_departure(LogEnd end, bool is_only_host, bool hook_is_active);
 
 /* True if the hook takes the end of this instance for a departure. aborted_usec: as for log_end(). */
-bool stop_leaves_migration_open(const LogInstance *instance, uint64_t aborted_usec);
+[[nodiscard]] bool stop_leaves_migration_open(const LogInstance *instance, uint64_t aborted_usec);
 
 /* A fact that is left zero never makes a domain count as off. */
 typedef struct StopFacts {
@@ -28,4 +28,4 @@ typedef struct StopFacts {
 } StopFacts;
 
 /* For a domain that has not departed. */
-bool stop_counts_as_off(const StopFacts *facts);
+[[nodiscard]] bool stop_counts_as_off(const StopFacts *facts);

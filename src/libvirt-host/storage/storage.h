@@ -33,7 +33,8 @@ enum { STORAGE_WHY_SIZE = 160 };
  *
  * Reads the mount table, /sys and the udev database. Needs no /dev. Never accesses a file system
  * that may be remote, so an unresponsive server cannot block it. */
-bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);
+[[nodiscard]] bool storage_is_local(
+        const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);
 
 typedef enum StorageVerdict {
         STORAGE_UNDECIDED = 0, /* a disk is absent, or something cannot be read */
@@ -42,5 +43,5 @@ typedef enum StorageVerdict {
 } StorageVerdict;
 
 /* The same, for a caller that has earlier evidence. */
-StorageVerdict storage_judge(
+[[nodiscard]] StorageVerdict storage_judge(
         const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);

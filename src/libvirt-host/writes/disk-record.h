@@ -32,19 +32,19 @@ typedef struct RecordedDisk {
 /* Keeps an earlier entry with that key. 0 or a negative errno. */
 int disk_record_add(const QemuDomain *qemu, const RecordedDisk *disk);
 void disk_record_remove(const QemuDomain *qemu, DiskKey key);
-bool disk_record_has(const QemuDomain *qemu, DiskKey key);
+[[nodiscard]] bool disk_record_has(const QemuDomain *qemu, DiskKey key);
 
 /* Stops at the first result other than 0, and returns it. -EBADMSG for an entry that cannot be understood. */
 typedef int (*DiskVisitor)(const QemuDomain *qemu, const RecordedDisk *disk, void *userdata);
 int disk_record_each(const QemuDomain *qemu, DiskVisitor visit, void *userdata);
 
 /* False also if the record cannot be read. This and the next leave out the instance `ignored_qemu_pid` (0: none). */
-bool disk_record_is_empty(const QemuDomain *qemu, pid_t ignored_qemu_pid);
+[[nodiscard]] bool disk_record_is_empty(const QemuDomain *qemu, pid_t ignored_qemu_pid);
 
 /* Such as "vda (/mnt/filer/web1.img), vdb (/dev/mapper/data)", or "". */
 void disk_record_describe(const QemuDomain *qemu, pid_t ignored_qemu_pid, char *ret, size_t size);
 
 /* The disks of an instance are final once they have been recorded after its exit. That matters until libvirt has cleaned up. */
 int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid);
-bool disk_record_is_final(const QemuDomain *qemu, pid_t qemu_pid);
+[[nodiscard]] bool disk_record_is_final(const QemuDomain *qemu, pid_t qemu_pid);
 void disk_record_forget_final(const QemuDomain *qemu);

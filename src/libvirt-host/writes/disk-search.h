@@ -12,7 +12,7 @@ typedef enum DiskSearchScope {
 } DiskSearchScope;
 
 /* root: as in path_resolve(). Returns 0, or a negative errno if the record may be incomplete. */
-int disk_search(const char *root, const QemuDomain *qemu, DiskSearchScope scope);
+[[nodiscard]] int disk_search(const char *root, const QemuDomain *qemu, DiskSearchScope scope);
 
 typedef enum InstanceState {
         INSTANCE_RUNNING = 0, /* it is the process of the domain's PID file */
@@ -21,4 +21,4 @@ typedef enum InstanceState {
         INSTANCE_GONE,
 } InstanceState;
 
-InstanceState instance_state(const QemuDomain *qemu, pid_t qemu_pid);
+[[nodiscard]] InstanceState instance_state(const QemuDomain *qemu, pid_t qemu_pid);

@@ -37,4 +37,4 @@ typedef enum WriteEnd {
 } WriteEnd;
 
 /* has_exited: and not only halted, with its files open and its requests pending. */
-WriteEnd write_end_of(DiskTraits disk, bool has_exited);
+[[nodiscard]] WriteEnd write_end_of(DiskTraits disk, bool has_exited);

@@ -45,7 +45,7 @@ typedef struct FenceRequest {
         uint8_t idempotency_key[16]; /* the same when an agent repeats its request */
         uint64_t received_usec; /* CLOCK_BOOTTIME, like /proc/PID/stat */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; 0: the requester is not authenticated yet */
-        uint32_t action; /* Action */
+        Action action;
         /* on: the domain may have run on other hosts; the grant confirms that it is running on none of them.
          * off: remove a managed save image although other hosts could run the domain; the caller proves that none does.
          * reboot: the inventory lists the domain on another host. */

@@ -15,7 +15,7 @@
 /* How long a saved definition lasts, unless the start of its domain is held or was dropped. */
 enum { DEFINITION_KEEP_SEC = 600 };
 
-typedef enum ChangeKind {
+typedef enum ChangeKind : uint32_t {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */
         CHANGE_CONNECT = 1,
         /* Destroys the domain */
@@ -69,7 +69,7 @@ typedef enum ReadDepth {
 } ReadDepth;
 
 typedef struct ChangeRequest {
-        uint32_t kind; /* ChangeKind */
+        ChangeKind kind;
         char uuid
                 [DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri`, except for AWAIT_WRITES */
         char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG, LOCATE_DISKS; else "" */
@@ -82,7 +82,7 @@ typedef struct ChangeRequest {
 } ChangeRequest;
 
 /* What a reply without an error says beyond "done". */
-typedef enum ChangeDetail {
+typedef enum ChangeDetail : uint32_t {
         CHANGE_PLAIN = 0,
         CHANGE_EXITED, /* see `reports_exit` */
         CHANGE_ABORTED_EARLY, /* ABORT_MIGRATION: before all memory was sent */
@@ -100,7 +100,7 @@ typedef struct LogReport {
 
 typedef struct ChangeReply {
         int32_t error; /* virErrorNumber, or an errno with OPEN_READ_ONLY; 0: done */
-        uint32_t detail; /* ChangeDetail */
+        ChangeDetail detail;
         LogReport log; /* READ_LOG */
         char message[256]; /* for the journal */
 } ChangeReply;

@@ -49,7 +49,7 @@ typedef enum CheckPowerFlags {
 } CheckPowerFlags;
 
 /* What the operator has done with a power device. The next check shows the effect. */
-typedef enum DeviceEvent {
+typedef enum DeviceEvent : uint64_t {
         DEVICE_EVENT_SET_UP = 1, /* trust it again if it passes the check. EPERM: it needs the real test */
         /* It needs the real test from now on, so that it is not trusted if nobody sees the result. EALREADY: it did before */
         DEVICE_EVENT_TEST_BEGUN,
@@ -60,7 +60,7 @@ typedef enum DeviceEvent {
 
 typedef struct DeviceNote {
         uint64_t key; /* see ListedDevice */
-        uint64_t event; /* DeviceEvent */
+        DeviceEvent event;
 } DeviceNote;
 
 typedef struct HostCommand {

@@ -12,7 +12,7 @@
 /* Increment the version when the layout or the meaning of any message changes. */
 enum { IPC_MAGIC = 0xf5a7, IPC_VERSION = 2 };
 
-typedef enum IpcType {
+typedef enum IpcType : uint16_t {
         IPC_WORKER_JOB = 1,
         IPC_WORKER_GRANT = 2,
         IPC_WORKER_EVENT = 3,
@@ -34,7 +34,7 @@ typedef enum IpcType {
 
 typedef struct IpcHeader {
         uint16_t magic, version;
-        uint16_t type; /* IpcType */
+        IpcType type;
         uint16_t size; /* of the struct that follows, without the records or the peer message behind it */
 } IpcHeader;
 static_assert(sizeof(IpcHeader) == 8, "the header is the same in all versions");

@@ -12,7 +12,7 @@
 
 enum { LINK_MESSAGE_MAX = 60000, LINK_REASON_SIZE = 200 };
 
-typedef enum LinkKind {
+typedef enum LinkKind : uint32_t {
         LINK_SELF = 1, /* `node` is this host */
         LINK_JOINED, /* the executor of this node can be reached */
         LINK_LEFT, /* `node` 0: no peer is reachable; a reason string may follow */
@@ -24,7 +24,7 @@ typedef enum LinkKind {
 
 typedef struct LinkHeader {
         IpcHeader ipc;
-        uint32_t kind; /* LinkKind */
+        LinkKind kind;
         uint32_t node; /* corosync node ID, or node_number() */
 } LinkHeader;
 

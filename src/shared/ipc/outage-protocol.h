@@ -16,14 +16,14 @@ typedef struct OutageQuery {
         char power_agents[POWER_AGENTS_SIZE]; /* [Cluster] PowerAgents=, one on each line */
 } OutageQuery;
 
-typedef enum OutageKind {
+typedef enum OutageKind : uint32_t {
         OUTAGE_ABSENT = 0,
         OUTAGE_MEMBER,
         OUTAGE_PENDING, /* absent, and Pacemaker is expected to fence it */
         OUTAGE_FENCED, /* since it was last a member */
 } OutageKind;
 
-typedef enum OutageMethod {
+typedef enum OutageMethod : uint8_t {
         OUTAGE_METHOD_UNKNOWN = 0, /* Pacemaker does not run, or cannot be read */
         OUTAGE_METHOD_ANY, /* it may have a way to fence the node */
         OUTAGE_METHOD_NONE,
@@ -31,9 +31,9 @@ typedef enum OutageMethod {
 
 typedef struct OutageNode {
         uint32_t node;
-        uint32_t kind; /* OutageKind */
+        OutageKind kind;
         char rejection[REJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
-        uint8_t method; /* OutageMethod */
+        OutageMethod method;
 } OutageNode;
 
 typedef struct OutageReply {

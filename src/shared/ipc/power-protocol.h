@@ -33,7 +33,7 @@ static inline uint64_t power_shortest_turn(uint32_t command_msec, uint32_t delay
         return to_send > to_act ? to_send : to_act;
 }
 
-typedef enum PowerJobKind {
+typedef enum PowerJobKind : uint32_t {
         /* The operator's real test. As POWER_JOB_OFF, but for a host that answers the probe, and it measures the device. After its reply,
          * it waits for IPC_POWER_ON, the end of the connection or POWER_STAY_OFF_USEC. It then switches the host on, and replies again.
          *
@@ -59,7 +59,7 @@ typedef enum PowerJobKind {
 } PowerJobKind;
 
 typedef struct PowerJob {
-        uint32_t kind; /* PowerJobKind */
+        PowerJobKind kind;
         uint32_t device; /* index among the host's devices, in the order of power.conf */
         char host[POWER_NAME_SIZE]; /* its node name */
         char system_uuid
@@ -73,14 +73,14 @@ typedef struct PowerJob {
                 request; /* the cause, with the name and UUID of its target. A reading has only its trace */
 } PowerJob;
 
-typedef enum DevicePower {
+typedef enum DevicePower : uint32_t {
         DEVICE_UNKNOWN = 0, /* also whenever the identity was not verified */
         DEVICE_ON,
         DEVICE_OFF,
 } DevicePower;
 
 /* Why the power is unknown. */
-typedef enum DeviceFailure {
+typedef enum DeviceFailure : uint32_t {
         DEVICE_FAILURE_NOT_ASKED = 0, /* this host could not ask the device */
         DEVICE_FAILURE_NONE,
         DEVICE_FAILURE_SILENT,
@@ -92,7 +92,7 @@ typedef enum DeviceFailure {
         _DEVICE_FAILURE_MAX,
 } DeviceFailure;
 
-typedef enum ProbeResult {
+typedef enum ProbeResult : uint32_t {
         PROBE_FAILED = 0, /* this host could not send it */
         PROBE_ANSWERED, /* by the kernel: a TCP connection was accepted or refused, at any address */
         PROBE_SILENT, /* at every address */
@@ -101,9 +101,9 @@ typedef enum ProbeResult {
 } ProbeResult;
 
 /* Of this host's physical ports that lead to the other. */
-typedef enum Carrier { CARRIER_UNKNOWN = 0, CARRIER_ANY, CARRIER_NONE, _CARRIER_MAX } Carrier;
+typedef enum Carrier : uint32_t { CARRIER_UNKNOWN = 0, CARRIER_ANY, CARRIER_NONE, _CARRIER_MAX } Carrier;
 
-typedef enum PowerOffResult {
+typedef enum PowerOffResult : uint32_t {
         POWER_OFF_UNCONFIRMED = 0, /* the command may have reached the device, and may still take effect */
         POWER_OFF_NOT_SENT = 1,
         POWER_OFF_REFUSED = 2, /* the account may not switch the power, or the device cannot */
@@ -129,17 +129,17 @@ typedef struct PowerReply {
         uint64_t digest;
         uint32_t n_devices; /* that power.conf lists for the host */
         uint32_t may_power_off;
-        uint32_t power; /* DevicePower */
-        uint32_t probe; /* ProbeResult */
-        uint32_t off; /* PowerOffResult */
+        DevicePower power;
+        ProbeResult probe;
+        PowerOffResult off;
         uint32_t
                 command_msec; /* how long it takes to send "off": estimated by a reading, and measured by POWER_JOB_TEST */
         char agent[POWER_NAME_SIZE];
         /* Why the power is unknown, else why the probe was not answered, with the remedy; no secrets and no final period */
         char message[POWER_MESSAGE_SIZE];
 
-        uint32_t failure; /* DeviceFailure */
-        uint32_t carrier; /* Carrier */
+        DeviceFailure failure;
+        Carrier carrier;
         uint32_t carrier_changes; /* of those ports, since this host has booted */
         uint32_t
                 delay_msec; /* from the command to the loss of power, in the last real test; 0 without one */

@@ -39,7 +39,7 @@ enum {
  * expect a running domain afterwards, and an ordinary start takes a second. */
 #define SLOW_START_USEC (5 * USEC_PER_SEC)
 
-typedef enum WorkerJobKind {
+typedef enum WorkerJobKind : uint32_t {
         /* Checks that the backend's daemon responds. With WORKER_OK, a `message` says that it does not, but that fences work */
         WORKER_JOB_PING = 1,
         /* Looks up the domain with the name or UUID `target`, and its power state. If it is off and there are no peers, also returns a record
@@ -87,7 +87,7 @@ typedef enum WorkerJobFlags {
 } WorkerJobFlags;
 
 typedef struct WorkerJob {
-        uint32_t kind; /* WorkerJobKind */
+        WorkerJobKind kind;
         uint32_t flags; /* WorkerJobFlags */
         uint64_t id; /* echoed in each event */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; nothing may start later */
@@ -114,7 +114,7 @@ typedef struct WorkerGrant {
         uint32_t wait_msec;
 } WorkerGrant;
 
-typedef enum WorkerEventKind {
+typedef enum WorkerEventKind : uint32_t {
         WORKER_EVENT_READY = 1, /* ACT: asks for the grant */
         WORKER_EVENT_ABSENT, /* ABSENCE: the first check is done, and the second waits for those of the other hosts */
         WORKER_EVENT_DEAD, /* ACT reboot: the kill is proven, and the worker asks whether to restart the domain */
@@ -129,7 +129,7 @@ typedef enum WorkerEventKind {
 } WorkerEventKind;
 
 /* Zero is a failure, so that a cleared struct never reports success. StoredResult has these numbers. */
-typedef enum WorkerResult {
+typedef enum WorkerResult : uint32_t {
         WORKER_FAILED = 0, /* `message` says why; the domain has probably not changed */
         WORKER_UNREACHABLE = 1, /* the backend's daemon does not respond; nothing was started */
         WORKER_OK = 2, /* PING, FINISH, the LISTs */
@@ -153,7 +153,7 @@ typedef enum WorkerResult {
 #define JUST_STOPPED_USEC (10 * USEC_PER_SEC)
 
 /* Why a fence of a domain that was found would fail. `message` says more. */
-typedef enum Obstacle {
+typedef enum Obstacle : uint32_t {
         OBSTACLE_NONE = 0,
         OBSTACLE_STRAY_PROCESS, /* libvirt reports it as shut off, but a process of it is left */
         OBSTACLE_MIGRATING, /* only with CHECK_CHANGE: a migration prevents the proof */
@@ -165,7 +165,7 @@ typedef enum Obstacle {
 
 /* Of RESOLVE. The flags are 0 or 1, and independent of each other. */
 typedef struct ResolveReport {
-        uint32_t obstacle; /* Obstacle */
+        Obstacle obstacle;
         /* With HAS_PEERS, unless it runs here: how long ago it was last started here. Also with WORKER_NOT_FOUND. 0 if unknown */
         uint32_t started_msec;
         uint32_t
@@ -182,7 +182,7 @@ typedef struct ResolveReport {
 
 /* Whether a domain was killed after an incoming migration or the start of an outgoing one, so that libvirt may have left a duplicate
  * instance on the other host. StoredResult has these numbers. */
-typedef enum WorkerMigration {
+typedef enum WorkerMigration : uint32_t {
         WORKER_MIGRATION_NONE = 0,
         WORKER_MIGRATION_RECENT = 1,
         WORKER_MIGRATION_OLD = 2, /* so long ago that a duplicate would have been noticed */
@@ -191,7 +191,7 @@ typedef enum WorkerMigration {
 
 /* Of ACT. */
 typedef struct ActReport {
-        uint32_t migration; /* WorkerMigration */
+        WorkerMigration migration;
         uint8_t recorded; /* the journal has the record */
         uint8_t is_shared; /* DEAD: another host may have its disks */
         uint8_t is_explained; /* set by the executor: WORKER_UNFINISHED has the message of WORKER_EVENT_WAITING */
@@ -200,7 +200,7 @@ typedef struct ActReport {
 } ActReport;
 
 /* Why an oVirt engine cannot be used. */
-typedef enum EngineProblem {
+typedef enum EngineProblem : uint32_t {
         ENGINE_PROBLEM_NONE = 0,
         ENGINE_PROBLEM_CONNECTION,
         ENGINE_PROBLEM_CERTIFICATE,
@@ -210,20 +210,20 @@ typedef enum EngineProblem {
 
 /* Of PING, LIST and LIST_SHARED. */
 typedef struct BackendReport {
-        uint32_t problem; /* EngineProblem, if the job has failed */
+        EngineProblem problem; /* if the job has failed */
         uint8_t lacks_corosync; /* LIST_SHARED, with EndedHereSec=: corosync is not running on this host */
 } BackendReport;
 
 typedef struct WorkerEvent {
-        uint32_t kind; /* WorkerEventKind */
-        uint32_t job; /* WorkerJobKind, which selects the report */
+        WorkerEventKind kind;
+        WorkerJobKind job; /* which selects the report */
         uint64_t id; /* of the job */
-        uint32_t result; /* WorkerResult */
+        WorkerResult result;
         uint32_t n_records;
         char message[WORKER_MESSAGE_SIZE]; /* printable, for the journal */
 
         /* The domain that RESOLVE, IDENTIFY or ACT has found */
-        uint32_t power; /* PowerState */
+        PowerState power;
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE]; /* read only with WORKER_JOB_LABELS */
@@ -236,7 +236,7 @@ typedef struct WorkerEvent {
 } WorkerEvent;
 
 /* The numbers of virDomainState, which the list for a guest has too. */
-typedef enum WorkerState {
+typedef enum WorkerState : uint8_t {
         WORKER_STATE_UNCHANGED = 0, /* WORKER_EVENT_DOMAIN: it was defined or undefined */
         WORKER_STATE_RUNNING = 1,
         WORKER_STATE_SHUTOFF = 5,
@@ -248,7 +248,7 @@ typedef struct WorkerRecord {
         char uuid[WORKER_UUID_SIZE];
 
         char labels[WORKER_LABELS_SIZE]; /* read only with WORKER_JOB_LABELS */
-        uint8_t state; /* WorkerState */
+        WorkerState state;
         uint8_t saved; /* with HAS_PEERS: it has a managed save image */
         uint8_t transient; /* with HAS_PEERS or CHECK_CHANGE */
         uint8_t ungated; /* between hosts: the sender's groups cannot fence it */

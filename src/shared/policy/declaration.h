@@ -41,7 +41,7 @@ typedef struct Declaration {
 void declaration_done(Declaration *d);
 
 void host_set_add(HostSet *set, uint32_t node);
-bool host_set_has(const HostSet *set, uint32_t node);
+[[nodiscard]] bool host_set_has(const HostSet *set, uint32_t node);
 bool host_set_equal(const HostSet *a, const HostSet *b);
 
 /* A domain that exists on any host. */
@@ -61,11 +61,12 @@ int declaration_merge(const Declaration *older, const Declaration *newer, Declar
 int declaration_add_uuid_of_name(Declaration *d, const char *uuid, const char *name);
 
 /* Whether the host's gate holds this domain. uuid and name may be "". Without a name: whether it does so under every name. */
-bool declaration_lists(const Declaration *d, const char *uuid, const char *name);
+[[nodiscard]] bool declaration_lists(const Declaration *d, const char *uuid, const char *name);
 
 /* Whether the gate holds every domain that a request for this one could mean. policy: that of the host which relies on it. If that
  * makes the name a member, so is a new domain of that name, and the UUID is not enough. */
-bool declaration_covers(const Declaration *d, const Policy *policy, const char *uuid, const char *name);
+[[nodiscard]] bool declaration_covers(
+        const Declaration *d, const Policy *policy, const char *uuid, const char *name);
 
 int declaration_format(const Declaration *d, char **ret);
 /* -EBADMSG: the text is damaged. Unlike other functions, this sets *ret even then, to what could be read. */

@@ -92,11 +92,12 @@ DEFINE_CLEANUP(FenceLimit *, fence_limit_free)
 /* FENCE_LIMIT_OK allows the operation and counts it. A requester is identified by its domain if that is known,
  * otherwise by key and address. The per-key limit does not apply without a key. A request counts once by its ID, however often this
  * host or the forwarding one retries the operation. */
-FenceLimitVerdict fence_limit_check(
+[[nodiscard]] FenceLimitVerdict fence_limit_check(
         FenceLimit *limit, const FenceLimitSettings *s, const FenceRequest *request, uint64_t now_usec);
 
 /* True once a minute for each verdict, to rate-limit logging. */
-bool fence_limit_should_report(FenceLimit *limit, FenceLimitVerdict verdict, uint64_t now_usec);
+[[nodiscard]] bool fence_limit_should_report(
+        FenceLimit *limit, FenceLimitVerdict verdict, uint64_t now_usec);
 
 /* A static string for the audit record. NULL for FENCE_LIMIT_OK. */
 const char *fence_limit_reason(FenceLimitVerdict verdict);

@@ -20,7 +20,7 @@ NodeNames node_names_for(const Policy *policy, const Requester *requester);
 /* Those of the domain's own groups. */
 NodeNames node_names_of(const Policy *policy, const PolicyDomain *domain);
 /* Keeps only the groups that have the domain as a member. False, and no change, if none has. */
-bool node_names_narrow(NodeNames *names, const PolicyDomain *domain);
+[[nodiscard]] bool node_names_narrow(NodeNames *names, const PolicyDomain *domain);
 
 /* NULL if Nodes= gives the domain several names. */
 const char *node_name_of(const NodeNames *names, const PolicyDomain *domain);
@@ -35,20 +35,21 @@ typedef struct NodeTarget {
 
 /* Finds the domain to look up. node_is_domain() must accept what is found. Returns false, with a reason, if the name is
  * ambiguous. */
-bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret, Reason *ret_reason);
+[[nodiscard]] bool node_find_target(
+        const NodeNames *names, const char *node, NodeTarget *ret, Reason *ret_reason);
 
 /* Sets the reason if it returns false. */
-bool node_is_domain(
+[[nodiscard]] bool node_is_domain(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
 /* Returns false, with a reason, if the domain is a member and that node, but not the target. The target depends on the policy alone,
  * so that all hosts that hear a request look up the same domain. */
-bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain,
+[[nodiscard]] bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain,
         const NodeTarget *target, Reason *ret_reason);
 
 /* True, with a reason, if a group of the domain gives the node to another member, and none gives it to this one. A map may have a name for
  * a node that Nodes= lacks, such as the full one. */
-bool node_is_other_member(
+[[nodiscard]] bool node_is_other_member(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
 /* What a host asks its peers to check when it looks up the domain that it takes for a requester's node. */
@@ -58,7 +59,7 @@ typedef struct NodeClaim {
 } NodeClaim;
 
 /* True, with a reason, if this policy makes the domain another node, or another member that node. It disputes nothing that it does not know. */
-bool node_is_disputed(
+[[nodiscard]] bool node_is_disputed(
         const Policy *policy, const NodeClaim *claim, const PolicyDomain *domain, Reason *ret_reason);
 
 /* Translates the node of each member as a request would, and reports those for which that fails. If the requester is a domain, it does so for

@@ -71,7 +71,7 @@ Policy *policy_unref(Policy *p);
 DEFINE_CLEANUP(Policy *, policy_unref)
 
 /* Validates a word of Members= or Never=. Sets *reason with -EINVAL. */
-int policy_check_member_word(const char *word, const char **reason);
+[[nodiscard]] int policy_check_member_word(const char *word, const char **reason);
 
 typedef enum GroupKey {
         GROUP_MEMBERS,
@@ -90,10 +90,10 @@ int policy_read_group(const char *path, const char *text, size_t size,
         ConfWords words[static _GROUP_KEY_MAX], ConfError *ret_error);
 
 /* The matching of policy_check() for a single word, as it is written in Members= or Never=. */
-bool policy_word_matches(const char *word, const PolicyDomain *domain);
-bool policy_word_is_label(const char *word);
+[[nodiscard]] bool policy_word_matches(const char *word, const PolicyDomain *domain);
+[[nodiscard]] bool policy_word_is_label(const char *word);
 /* True if the word is a label, and the domain's labels are not known completely. */
-bool policy_label_may_match(const char *word, const PolicyDomain *domain);
+[[nodiscard]] bool policy_label_may_match(const char *word, const PolicyDomain *domain);
 /* The same matching for a word of Sources=. Returns 1, 0 (also for an invalid word) or -ENOMEM. */
 int policy_source_matches(const char *word, const Requester *requester);
 
@@ -113,10 +113,10 @@ void policy_mark_never(const Policy *p, const PolicyDomain *domain, bool *matche
 bool policy_next_never(const Policy *p, const bool *matched, size_t *i, const char **ret_entry);
 
 /* If the policy uses no labels, they need not be fetched from the hypervisors. */
-bool policy_uses_labels(const Policy *p);
+[[nodiscard]] bool policy_uses_labels(const Policy *p);
 
 /* True if Sources= of any group has an address or a network. */
-bool policy_uses_addresses(const Policy *p);
+[[nodiscard]] bool policy_uses_addresses(const Policy *p);
 
 /* Decides whether the requester may perform this action on this domain.
  *
@@ -128,11 +128,11 @@ bool policy_uses_addresses(const Policy *p);
  * and Default=. policy_check_requester() applies first, with the same reason, then Never=, then the groups.
  *
  * ret_reason may be NULL. */
-Verdict policy_check(const Policy *p, const Requester *requester, Action action, const PolicyDomain *domain,
-        Reason *ret_reason);
+[[nodiscard]] Verdict policy_check(const Policy *p, const Requester *requester, Action action,
+        const PolicyDomain *domain, Reason *ret_reason);
 
 /* Whether the requester could be allowed this action on any domain. Call it before resolving the target. */
-Verdict policy_check_requester(
+[[nodiscard]] Verdict policy_check_requester(
         const Policy *p, const Requester *requester, Action action, Reason *ret_reason);
 
 typedef struct PolicyGroupSet {
@@ -147,20 +147,20 @@ static inline void policy_group_set_add(PolicyGroupSet *set, size_t group) {
         set->bits[group / 64] |= UINT64_C(1) << group % 64;
 }
 
-bool policy_groups_overlap(const Policy *p, const PolicyGroupSet *a, const PolicyGroupSet *b);
+[[nodiscard]] bool policy_groups_overlap(const Policy *p, const PolicyGroupSet *a, const PolicyGroupSet *b);
 
 /* The groups of a domain, and an iterator over their names. Start with *i = 0; returns false at the end. */
 PolicyGroupSet policy_groups_of(const Policy *p, const PolicyDomain *domain);
 bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i, const char **ret_group);
 
 /* True if the domain is in any group or covered by Default=allow. */
-bool policy_has_member(const Policy *p, const PolicyDomain *domain);
+[[nodiscard]] bool policy_has_member(const Policy *p, const PolicyDomain *domain);
 
 /* True if Never= names the domain, or names any label while the domain's labels have a flaw. */
-bool policy_protects(const Policy *p, const PolicyDomain *domain);
+[[nodiscard]] bool policy_protects(const Policy *p, const PolicyDomain *domain);
 
 /* True if any requester could be allowed to power off or reboot this domain. */
-bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);
+[[nodiscard]] bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain);
 
 /* The requester's part of policy_check(), cached for checking many domains. Borrows the policy. */
 typedef struct PolicyScope {
@@ -173,16 +173,16 @@ typedef struct PolicyScope {
 void policy_scope(const Policy *p, const Requester *requester, Action action, PolicyScope *ret);
 
 /* Gives the same verdict as policy_check(). */
-Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain);
+[[nodiscard]] Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain);
 
 /* Iterates over all entries of Members=: names, UUIDs and labels. Start with *i = 0; returns false at the end. */
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group);
 
 /* True if AllowAbsent= of the group has this entry: the member may be on a host that is not connected to this one. */
-bool policy_allows_absent(const Policy *p, const char *group, const char *entry);
+[[nodiscard]] bool policy_allows_absent(const Policy *p, const char *group, const char *entry);
 
 /* True if AllowAbsent= of any group has this domain. Its labels are not known, so any label there counts. */
-bool policy_may_be_absent(const Policy *p, const char *name, const char *uuid);
+[[nodiscard]] bool policy_may_be_absent(const Policy *p, const char *name, const char *uuid);
 
 /* 32 hex digits are listed as a UUID, but match a name too. Returns them as written in the group, or NULL. */
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid);

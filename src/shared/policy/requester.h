@@ -22,10 +22,10 @@ int requester_from_address(const void *bytes, size_t size, Requester *r);
 void requester_set_domain(Requester *r, const char *name, const char *uuid, const char *labels);
 
 /* Link-local addresses mean nothing without their interface. */
-bool requester_is_link_local(const Requester *r);
+[[nodiscard]] bool requester_is_link_local(const Requester *r);
 
 /* False if either address is unknown. */
-bool requester_same_address(const Requester *a, const Requester *b);
+[[nodiscard]] bool requester_same_address(const Requester *a, const Requester *b);
 
 /* Parses a requester in the syntax of Sources=, for policy queries only, never for a real request. Accepts at most one
  * key:NAME, one address or cid:N, and one UUID, which counts as a verified domain without an address. Sets *reason with -EINVAL. */

@@ -17,7 +17,7 @@
 #define SIGHTING_RENEW_USEC (5 * 60 * USEC_PER_SEC)
 
 /* The numbers are sent to peers. */
-typedef enum SightingKind {
+typedef enum SightingKind : uint32_t {
         SIGHTING_NONE = 0,
         SIGHTING_IS_NODE = 1,
         SIGHTING_NOT_NODE = 2, /* the configuration takes the domain for the node, but `other` is that */
@@ -27,7 +27,7 @@ typedef enum SightingKind {
 } SightingKind;
 
 typedef struct Sighting {
-        uint32_t kind; /* SightingKind */
+        SightingKind kind;
         uint8_t by_names; /* the cluster's fence device has node_names=1 */
         uint8_t is_kept; /* it has contradicted the configuration, so it does not expire */
         uint64_t usec;
@@ -39,7 +39,7 @@ typedef struct Sighting {
 #define SIGHTING_DOMAIN(s) (&(const PolicyDomain){ (s)->name, (s)->uuid, (s)->labels })
 
 /* For one that was read from a file or a peer. */
-bool sighting_is_valid(const Sighting *s);
+[[nodiscard]] bool sighting_is_valid(const Sighting *s);
 
 /* At most one of each kind for a domain. A zeroed one is empty. */
 typedef struct Sightings {
@@ -79,7 +79,8 @@ typedef struct Testimony {
 } Testimony;
 
 /* True if the DomainStop and the MAC addresses of this stopped domain matter. */
-bool testimony_needs_stop(const Testimony *t, const Sightings *all, const WorkerRecord *domain);
+[[nodiscard]] bool testimony_needs_stop(
+        const Testimony *t, const Sightings *all, const WorkerRecord *domain);
 
 /* Appends what the report shows to *ret, for sightings_add() on each host. -ENOMEM. */
 int testimony_judge(const Testimony *t, Sightings *ret);
@@ -115,10 +116,10 @@ typedef struct SightingTarget {
 const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec);
 
 /* True if it shows that a pair is wrong or missing. */
-bool sighting_contradicts(const Sighting *s, const Policy *policy, uint64_t now_usec);
+[[nodiscard]] bool sighting_contradicts(const Sighting *s, const Policy *policy, uint64_t now_usec);
 
 /* True if a monitor of this requester may have to fail. The second tells, once the lookups are made; the report is not used. */
-bool sightings_concern(
+[[nodiscard]] bool sightings_concern(
         const Sightings *all, const Policy *policy, const Requester *requester, uint64_t now_usec);
 const Sighting *sightings_fail_monitor(const Sightings *all, const Testimony *t, uint64_t now_usec);
 
@@ -128,6 +129,7 @@ enum { SIGHTING_TEXT_SIZE = 256 };
 void sighting_describe(const Sighting *s, char ret[static SIGHTING_TEXT_SIZE]);
 
 /* For testimony.c. */
-bool requester_may_fence(const Policy *policy, const Requester *requester, const PolicyDomain *domain);
+[[nodiscard]] bool requester_may_fence(
+        const Policy *policy, const Requester *requester, const PolicyDomain *domain);
 /* By UUID or by name, since each host may define a name with a UUID of its own. */
-bool sighting_is_about(const Sighting *s, const PolicyDomain *domain);
+[[nodiscard]] bool sighting_is_about(const Sighting *s, const PolicyDomain *domain);

@@ -6,7 +6,7 @@
 #include "basic/base.h"
 
 /* The actions that a guest can request. The values are part of the wire protocol. */
-typedef enum Action {
+typedef enum Action : uint32_t {
         ACTION_NULL = 0,
         ACTION_OFF = 1,
         ACTION_REBOOT = 2,
@@ -18,7 +18,7 @@ typedef enum Action {
 } Action;
 
 /* Zero is unknown, so that a cleared struct never means "fenced". */
-typedef enum PowerState {
+typedef enum PowerState : uint32_t {
         POWER_UNKNOWN = 0,
         POWER_ON = 1,
         POWER_OFF = 2, /* not running on any host */

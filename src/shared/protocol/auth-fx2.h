@@ -19,12 +19,12 @@ void fx2_transcript(const uint8_t packet[static WIRE_PACKET_SIZE],
 
 /* Rh: the host's proof. */
 void fx2_host_proof(const AuthKey *k, const Fx2Transcript *t, uint8_t ret[static WIRE_MAC_SIZE]);
-bool fx2_verify_host_proof(
+[[nodiscard]] bool fx2_verify_host_proof(
         const AuthKey *k, const Fx2Transcript *t, const uint8_t proof[static WIRE_MAC_SIZE]);
 
 /* Rg: the guest's proof. */
 void fx2_guest_proof(const AuthKey *k, const Fx2Transcript *t, uint8_t ret[static WIRE_MAC_SIZE]);
-bool fx2_verify_guest_proof(
+[[nodiscard]] bool fx2_verify_guest_proof(
         const AuthKey *k, const Fx2Transcript *t, const uint8_t proof[static WIRE_MAC_SIZE]);
 
 /* T: the MAC of the host's reply, computed incrementally. fx2_tag_begin() allocates, so do not copy an Fx2Tag.
@@ -36,6 +36,6 @@ typedef struct Fx2Tag {
 void fx2_tag_begin(const AuthKey *k, const Fx2Transcript *t, Fx2Tag *ret);
 void fx2_tag_add(Fx2Tag *g, const void *bytes, size_t size);
 void fx2_tag_end(Fx2Tag *g, uint8_t ret[static WIRE_MAC_SIZE]);
-bool fx2_tag_verify(Fx2Tag *g, const uint8_t tag[static WIRE_MAC_SIZE]);
+[[nodiscard]] bool fx2_tag_verify(Fx2Tag *g, const uint8_t tag[static WIRE_MAC_SIZE]);
 /* Frees an abandoned tag. Does nothing for one that is zeroed or already freed. */
 void fx2_tag_done(Fx2Tag *g);

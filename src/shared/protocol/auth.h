@@ -52,17 +52,17 @@ int auth_key_load_fd_lazy(int fd, AuthKey **ret);
 int auth_key_derive(const AuthKey *k);
 
 size_t auth_key_size(const AuthKey *k);
-bool auth_key_is_fx2_only(const AuthKey *k);
+[[nodiscard]] bool auth_key_is_fx2_only(const AuthKey *k);
 
 /* True if both have the same bytes, and both or neither are for FX2 only. */
 bool auth_key_equal(const AuthKey *a, const AuthKey *b);
 
 /* Compares the bytes alone. A key that is for FX2 only must not have the bytes of a v1 key. */
-bool auth_key_same_bytes(const AuthKey *a, const AuthKey *b);
+[[nodiscard]] bool auth_key_same_bytes(const AuthKey *a, const AuthKey *b);
 
 /* Fingerprints are the same for keys that are auth_key_equal(). Any function of a key alone lets its reader test guesses, so
  * this one is only for keys that look random: at least 32 varied bytes that are not text. False for all others. */
-bool auth_key_fingerprint(const AuthKey *k, uint8_t ret[static AUTH_FINGERPRINT_SIZE]);
+[[nodiscard]] bool auth_key_fingerprint(const AuthKey *k, uint8_t ret[static AUTH_FINGERPRINT_SIZE]);
 
 /* A fingerprint of any key, for comparing it with a peer's. It is useless without the key that the hosts share. */
 void auth_key_peer_fingerprint(
@@ -76,7 +76,7 @@ const char *auth_key_error_hint(int error);
 int auth_sign_packet(const AuthKey *k, uint8_t packet[static WIRE_PACKET_SIZE]);
 
 /* 0 if the packet's MAC is valid, else -EBADMSG. */
-int auth_verify_packet(const AuthKey *k, const uint8_t packet[static WIRE_PACKET_SIZE]);
+[[nodiscard]] int auth_verify_packet(const AuthKey *k, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
 /* Computes the v1 response to a challenge. -EINVAL for an FX2-only key, a hash type other than SHA, or an FX2 guest
  * challenge. */
@@ -84,15 +84,16 @@ int auth_respond(const AuthKey *k, HashType h, const uint8_t challenge[static WI
         uint8_t ret[static WIRE_MAC_SIZE]);
 
 /* 0 if this is the right response to the challenge, else -EBADMSG. */
-int auth_verify_response(const AuthKey *k, HashType h, const uint8_t challenge[static WIRE_CHALLENGE_SIZE],
-        const uint8_t response[static WIRE_MAC_SIZE]);
+[[nodiscard]] int auth_verify_response(const AuthKey *k, HashType h,
+        const uint8_t challenge[static WIRE_CHALLENGE_SIZE], const uint8_t response[static WIRE_MAC_SIZE]);
 
 /* Builds a host challenge from 32 random bytes and their truncated MAC. To guests it looks random. */
 void auth_host_challenge(
         const AuthKey *k, const uint8_t random[static 32], uint8_t ret[static WIRE_CHALLENGE_SIZE]);
 
 /* True if a host with this key made the challenge. Responding to it would allow a reflection attack. */
-bool auth_is_host_challenge(const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
+[[nodiscard]] bool auth_is_host_challenge(
+        const AuthKey *k, const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 /* Computes the MAC of a peer message. */
 void auth_peer_mac(const AuthKey *k, const void *data, size_t size, uint8_t ret[static 64]);

@@ -25,4 +25,4 @@ typedef enum TrialStage {
 Request trial_request(uint64_t token);
 
 /* False for any other request. */
-bool trial_read_token(const Request *request, uint64_t *ret);
+[[nodiscard]] bool trial_read_token(const Request *request, uint64_t *ret);

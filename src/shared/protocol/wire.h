@@ -79,39 +79,40 @@ typedef struct Record {
 
 /* Accepts known flags, and the hash types SHA-1, SHA-256, SHA-512 and FX2. WIRE_UNSIGNED requires HASH_NONE. Does not
  * verify the MAC. */
-int wire_decode_packet(const uint8_t packet[static WIRE_PACKET_SIZE], WireKind kind, Request *ret);
+[[nodiscard]] int wire_decode_packet(
+        const uint8_t packet[static WIRE_PACKET_SIZE], WireKind kind, Request *ret);
 
 /* Leaves the MAC zero. -EINVAL if the packet could not be decoded. */
 int wire_encode_packet(const Request *r, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]);
 
 /* True if the hash type is "none". Checks nothing else. */
-bool wire_is_unsigned(const uint8_t packet[static WIRE_PACKET_SIZE]);
+[[nodiscard]] bool wire_is_unsigned(const uint8_t packet[static WIRE_PACKET_SIZE]);
 
 /* A serial request has an action, flags, a target, and seqno. The other fields are zero. */
-int wire_decode_serial(const uint8_t frame[static WIRE_SERIAL_SIZE], Request *ret);
+[[nodiscard]] int wire_decode_serial(const uint8_t frame[static WIRE_SERIAL_SIZE], Request *ret);
 int wire_encode_serial(const Request *r, uint8_t ret[static WIRE_SERIAL_SIZE]);
 
 /* The distribution's agent sends the microseconds of its clock as the sequence number. Ours avoids those values. */
-bool wire_seqno_may_be_clock(const uint8_t seqno[static 4]);
+[[nodiscard]] bool wire_seqno_may_be_clock(const uint8_t seqno[static 4]);
 
 void wire_encode_serial_reply(Reply reply, uint8_t ret[static WIRE_SERIAL_REPLY_SIZE]);
-int wire_decode_serial_reply(const uint8_t bytes[static WIRE_SERIAL_REPLY_SIZE], uint8_t *ret);
+[[nodiscard]] int wire_decode_serial_reply(const uint8_t bytes[static WIRE_SERIAL_REPLY_SIZE], uint8_t *ret);
 
 /* -EINVAL for a record without name and UUID, which would end the list. */
 int wire_encode_record(const Record *r, uint8_t ret[static WIRE_RECORD_SIZE]);
 
 /* 1: a record. 0: the end of the list, with *ret untouched. Tolerates bytes that fence_virtd 4.12
  * leaves uninitialised. Names are made printable. */
-int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret);
+[[nodiscard]] int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret);
 
 /* True if the challenge could be the start of a packet, so that responding to it would help to forge a request. */
-bool wire_looks_like_packet(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
+[[nodiscard]] bool wire_looks_like_packet(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
 
 /* True for 1 to 63 printable bytes. */
-bool wire_target_is_valid(const char *s);
+[[nodiscard]] bool wire_target_is_valid(const char *s);
 
 /* True for the canonical 36-character form, in either case. */
-bool wire_is_uuid(const char *s);
+[[nodiscard]] bool wire_is_uuid(const char *s);
 
 /* "none", "sha1", "sha256", "sha512", or NULL. Static storage. */
 const char *hash_type_to_string(HashType h);
@@ -120,4 +121,4 @@ int hash_type_from_string(const char *s, HashType *ret);
 /* Builds an FX2 guest challenge: a fixed prefix and random bytes. No v1 MAC is ever computed over it. */
 void wire_fx2_challenge(
         const uint8_t random[static WIRE_FX2_RANDOM_SIZE], uint8_t ret[static WIRE_CHALLENGE_SIZE]);
-bool wire_is_fx2_challenge(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);
+[[nodiscard]] bool wire_is_fx2_challenge(const uint8_t challenge[static WIRE_CHALLENGE_SIZE]);

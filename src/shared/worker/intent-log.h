@@ -19,7 +19,7 @@ typedef struct DomainInstance {
 
 /* off: KILL, COMPLETED. reboot: KILL, START, COMPLETED. on: START, COMPLETED. The next holder of the lock resumes an operation
  * that it finds in KILL or START. */
-typedef enum IntentPhase {
+typedef enum IntentPhase : uint32_t {
         INTENT_NONE = 0, /* no operation yet */
         INTENT_KILL, /* `run` is being killed */
         INTENT_START, /* the domain is being started */
@@ -37,7 +37,7 @@ typedef struct StoredProgress {
 typedef struct IntentRecord {
         char version[16];
         char uri[256]; /* of the hypervisor */
-        uint32_t phase; /* IntentPhase */
+        IntentPhase phase;
         FenceRequest request;
         /* INTENT_KILL: the target. From the start on: when that began and, once it has ended, the new PID or -1 */
         DomainInstance run;

@@ -85,7 +85,7 @@ typedef enum LockWaiter {
 } LockWaiter;
 
 /* on and off: GRANTED, DEAD (if it has stopped a machine), RECORDED. A reboot passes through RESTARTING before RECORDED. */
-typedef enum RemotePhase {
+typedef enum RemotePhase : uint32_t {
         PHASE_NONE = 0,
         PHASE_GRANTED, /* the action may have been submitted */
         PHASE_DEAD, /* the machine was running, and is confirmed off */
@@ -95,7 +95,7 @@ typedef enum RemotePhase {
 
 typedef struct Progress {
         char version[16];
-        uint32_t phase; /* RemotePhase */
+        RemotePhase phase;
         uint32_t ran;
         FenceRequest request;
         StoredResult result; /* PHASE_RECORDED */

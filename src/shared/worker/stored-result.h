@@ -8,12 +8,12 @@
 
 typedef struct StoredResult {
         uint32_t reserved_1;
-        uint32_t result; /* WorkerResult */
+        WorkerResult result;
         uint64_t reserved_2;
-        uint32_t power; /* PowerState */
+        PowerState power;
         uint32_t reserved_3[2];
         uint32_t recorded;
-        uint32_t migration; /* WorkerMigration */
+        WorkerMigration migration;
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];

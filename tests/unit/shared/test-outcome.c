@@ -30,8 +30,8 @@ static const char *success_text(Action a, WorkerResult r) {
 }
 
 Test(outcome, an_operation_succeeds_with_proof_only) {
-        for (int a = 0; a <= _ACTION_MAX; a++)
-                for (int r = 0; r <= _WORKER_RESULT_MAX + 1; r++) {
+        for (unsigned a = 0; a <= _ACTION_MAX; a++)
+                for (unsigned r = 0; r <= _WORKER_RESULT_MAX + 1; r++) {
                         const char *text = success_text((Action) a, (WorkerResult) r);
                         Outcome o = outcome_of_operation((Action) a, (WorkerResult) r);
 

@@ -5,6 +5,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/halted.h"
 #include "qemu/relabel.h"
+#include "state/files.h"
 #include "tree.h"
 #include "writes/disk-record.h"
 #include "writes/disk-search.h"

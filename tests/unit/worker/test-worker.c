@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Every kind of job and result that libvirt's test driver can give. tests/lab/worker does QEMU. */
+/* Every kind of job and result that libvirt's test driver can give. tests/lab/states does QEMU. */
 
 #include "basic/pidfd.h"
 #include "drive.h"

@@ -489,8 +489,10 @@ static const Field record_fields[] = {
 };
 static const Layout record_layout = LAYOUT(record_fields);
 
+static constexpr WorkerState STATE_LABELS =
+        UINT8_MAX; /* the record's name has the labels of the domain before it */
+
 enum {
-        STATE_LABELS = UINT8_MAX, /* the record's name has the labels of the domain before it */
         RECORDS_MAX = 2 * WORKER_DOMAINS_MAX,
         DOMAINS_PER_MESSAGE = 128,
 };

@@ -19,7 +19,7 @@ typedef struct HostId {
         uint8_t bytes[16]; /* derived from the machine ID */
 } HostId;
 
-typedef enum MessageType {
+typedef enum MessageType : uint32_t {
         MESSAGE_HELLO = 1, /* sent to a peer that has joined */
         MESSAGE_PING = 2, /* may have a PowerView, and is then answered by a PONG with one */
         MESSAGE_PONG = 3,
@@ -40,7 +40,7 @@ typedef enum MessageType {
 } MessageType;
 
 typedef struct MessageHeader {
-        uint32_t kind; /* MessageType */
+        MessageType kind;
         HostId from, to; /* to: all zero in a HELLO */
         uint64_t boot; /* boot ID of the sender */
         uint64_t incarnation; /* random; changes when the sender's executor restarts */
@@ -69,8 +69,8 @@ int message_sign(PeerMessage *m, const AuthKey *key);
  * -EPROTONOSUPPORT: unknown magic; -EOPNOTSUPP: unknown message type. */
 int message_open(PeerMessage *m, const AuthKey *key, MessageHeader *ret);
 /* False if the next bytes are not a valid struct of this layout. *ret may have been modified then. */
-bool message_get(PeerMessage *m, const Layout *layout, void *ret);
-bool message_is_read(const PeerMessage *m);
+[[nodiscard]] bool message_get(PeerMessage *m, const Layout *layout, void *ret);
+[[nodiscard]] bool message_is_read(const PeerMessage *m);
 
 /* Extension fields follow the body, so call these after the body was written or read. */
 void message_put_extension(PeerMessage *m, uint16_t tag, const void *value, uint16_t size);
@@ -104,7 +104,7 @@ enum {
 void negotiation_offer(PeerMessage *hello);
 
 /* Returns the highest version that both the sender of this HELLO and this host support, or -EPROTONOSUPPORT. */
-int negotiation_accept(PeerMessage *hello);
+[[nodiscard]] int negotiation_accept(PeerMessage *hello);
 
 /* Has the receiver of a QUERY or a REQUEST trace it if we do. Adds nothing if the call belongs to no request. */
 void message_put_trace(PeerMessage *m, Trace trace);
@@ -131,10 +131,10 @@ typedef struct LockRelease {
 } LockRelease;
 
 void message_put_release(PeerMessage *m, const LockRelease *release);
-bool message_get_release(PeerMessage *m, LockRelease *ret);
+[[nodiscard]] bool message_get_release(PeerMessage *m, LockRelease *ret);
 
 /* Likewise for a CANCEL without a call. These only complete the receiver's history. */
-typedef enum RestartEnd {
+typedef enum RestartEnd : uint32_t {
         RESTART_HAS_FAILED = 0,
         RESTART_HAS_SUCCEEDED = 1,
         RESTART_WAS_CANCELLED = 2
@@ -142,7 +142,7 @@ typedef enum RestartEnd {
 
 typedef struct RestartNotice {
         uint8_t id[16]; /* of a reboot that was answered before its start */
-        uint32_t end; /* RestartEnd */
+        RestartEnd end;
         char proof[WORKER_PROOF_SIZE], message[WORKER_MESSAGE_SIZE];
 } RestartNotice;
 
@@ -154,12 +154,12 @@ extern const Layout restart_notice_layout, event_notice_layout;
 
 void message_put_notice(PeerMessage *m, uint16_t tag, const Layout *layout, const void *notice);
 /* False if the field is absent or malformed. *ret may have been modified then. */
-bool message_get_notice(PeerMessage *m, uint16_t tag, const Layout *layout, void *ret);
+[[nodiscard]] bool message_get_notice(PeerMessage *m, uint16_t tag, const Layout *layout, void *ret);
 
 /* Bodies. Numbers are little-endian, and strings are length-prefixed. */
 
 typedef struct PeerQuery {
-        uint32_t kind; /* WorkerJobKind: RESOLVE, LIST, ABSENCE */
+        WorkerJobKind kind; /* RESOLVE, LIST, ABSENCE */
         uint32_t labels, lock_start;
         uint64_t left_usec; /* the sender's remaining timeout */
         char target[WORKER_NAME_SIZE];
@@ -188,11 +188,11 @@ typedef struct PeerCheck {
 extern const Layout check_layout, verdict_layout, forwarded_request_layout, declaration_part_layout;
 
 void message_put_query(PeerMessage *m, const PeerQuery *query);
-bool message_get_query(PeerMessage *m, PeerQuery *ret);
+[[nodiscard]] bool message_get_query(PeerMessage *m, PeerQuery *ret);
 
 /* The body of DOMAIN, which has no labels. */
 void message_put_record(PeerMessage *m, const WorkerRecord *record);
-bool message_get_record(PeerMessage *m, WorkerRecord *ret);
+[[nodiscard]] bool message_get_record(PeerMessage *m, WorkerRecord *ret);
 
 /* The body of RECORDS. Returns how many of the records it has taken. */
 size_t message_put_records(PeerMessage *m, const WorkerRecord *records, size_t n);
@@ -205,23 +205,24 @@ typedef struct PeerList {
 } PeerList;
 
 /* Appends to the list. False if the message is malformed, the list too long, or memory short. */
-bool message_get_records(PeerMessage *m, PeerList *list);
+[[nodiscard]] bool message_get_records(PeerMessage *m, PeerList *list);
 
 /* The body of RESULT, with the extension fields that belong to it. records: the result->n_records that were sent before. */
 void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerRecord *records);
 /* job: what was asked. False also if the list is not complete. */
-bool message_get_result(PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret);
+[[nodiscard]] bool message_get_result(
+        PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret);
 
 /* Gives the records of the list the MAC addresses in its RESULT. */
 void message_get_macs(PeerMessage *m, PeerList *list);
 
 void message_put_report(PeerMessage *m, const HostReport *report);
 /* *ret must be zeroed. */
-bool message_get_report(PeerMessage *m, HostReport *ret);
+[[nodiscard]] bool message_get_report(PeerMessage *m, HostReport *ret);
 
 /* The body of PING and PONG. False also if there is none. */
 void message_put_view(PeerMessage *m, const PowerView *view);
-bool message_get_view(PeerMessage *m, PowerView *ret);
+[[nodiscard]] bool message_get_view(PeerMessage *m, PowerView *ret);
 
 /* The extension fields with which a host describes its groups and its keys */
 

@@ -17,7 +17,7 @@ PowerTicket power_begin_reading(const HostState *h, uint64_t now_usec);
 void power_verify(const HostStates *s, HostState *h, size_t device, const PowerReading *reading);
 /* For any other reading. power_record() calls this. */
 void power_store_reading(const HostStates *s, HostState *h, size_t device, const PowerReading *reading);
-bool power_device_is_trusted(const PowerDevice *device, uint64_t digest);
+[[nodiscard]] bool power_device_is_trusted(const PowerDevice *device, uint64_t digest);
 /* A disabled device is trusted again once it passes a check. */
 void power_enable_device(PowerDevice *device);
 
@@ -27,12 +27,12 @@ uint64_t power_next_reading(const PowerDevice *device, bool is_urgent);
 void power_end_pauses(HostState *h);
 
 /* Whether the latest probe of any device has had this result. */
-bool power_probe_was(const HostState *h, ProbeResult result, uint64_t now_usec);
+[[nodiscard]] bool power_probe_was(const HostState *h, ProbeResult result, uint64_t now_usec);
 /* Whether the last reading of a BMC is recent, and said "on". */
-bool power_bmc_reports_on(const HostState *h, uint64_t now_usec);
+[[nodiscard]] bool power_bmc_reports_on(const HostState *h, uint64_t now_usec);
 /* A trusted device whose "off" is current, and not in doubt; or NULL. */
 const PowerDevice *power_find_off(const HostState *h, uint64_t now_usec);
 /* A trusted device that has just said "on", and may power the peer off; or NULL. An outlet waits until the BMC has been asked. */
 const PowerDevice *power_find_switch(const HostState *h, uint64_t now_usec);
 /* Also by a reading that is no evidence. */
-bool power_was_found_off(const HostState *h);
+[[nodiscard]] bool power_was_found_off(const HostState *h);

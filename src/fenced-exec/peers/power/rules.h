@@ -23,11 +23,11 @@
 #define POWER_VIEW_USEC (3 * USEC_PER_SEC)
 
 /* True while the peer's devices should be read: it shows no sign of life, and there is no lasting evidence. */
-bool power_peer_is_lost(const HostStates *s, const HostState *h, uint64_t now_usec);
+[[nodiscard]] bool power_peer_is_lost(const HostStates *s, const HostState *h, uint64_t now_usec);
 /* For the reply to any job but a check that power_verify() gets. */
 void power_record(const HostStates *s, HostState *h, size_t device, const PowerReading *reading);
 /* True if one of the two hosts has powered the other off in the last ten minutes. */
-bool power_is_rate_limited(const HostState *h, uint64_t now_usec);
+[[nodiscard]] bool power_is_rate_limited(const HostState *h, uint64_t now_usec);
 
 /* Sets all flags but those for the status. */
 void power_make_view(const HostStates *s, uint64_t now_usec, PowerView *ret);
@@ -81,10 +81,10 @@ typedef struct PowerOrder {
 
 /* Turns a reading of "off" into evidence, and updates the wanted power and the claim. Call it after every change, and several times a
  * second while the peer is lost. Sets *ret for POWER_GO. */
-PowerVerdict power_decide(
+[[nodiscard]] PowerVerdict power_decide(
         HostStates *s, HostState *h, const PowerConditions *conditions, uint64_t now_usec, PowerOrder *ret);
 /* True while PINGs should ask the other hosts for their views, once a second. */
-bool power_needs_witnesses(const HostState *h, uint64_t now_usec);
+[[nodiscard]] bool power_needs_witnesses(const HostState *h, uint64_t now_usec);
 
 /* After this host has booted, which voids its times. */
 void power_after_boot(HostState *h, uint64_t now_usec);

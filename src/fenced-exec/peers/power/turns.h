@@ -12,7 +12,8 @@ void power_update_turn(HostState *h, uint64_t setting_usec, bool is_declared);
 void power_compare_clocks(HostState *h, uint64_t boot, uint64_t sent_usec, uint64_t arrived_usec,
         uint64_t answered_usec, uint64_t now_usec);
 /* True if this host can tell whose turn it is. */
-bool power_knows_turns(const HostStates *s, const HostState *h, uint64_t turn_usec, uint64_t now_usec);
+[[nodiscard]] bool power_knows_turns(
+        const HostStates *s, const HostState *h, uint64_t turn_usec, uint64_t now_usec);
 /* True if a power-off may be ordered now. Its command must be sent by *ret_send_by_usec. */
-bool power_take_turn(const HostStates *s, const HostState *h, uint64_t turn_usec, uint64_t now_usec,
-        uint64_t *ret_send_by_usec);
+[[nodiscard]] bool power_take_turn(const HostStates *s, const HostState *h, uint64_t turn_usec,
+        uint64_t now_usec, uint64_t *ret_send_by_usec);

@@ -31,7 +31,7 @@ int own_declaration_want(OwnDeclaration *own, const Declaration *wanted);
 int own_declaration_hold_uuids(OwnDeclaration *own, const Inventory *inventory);
 
 /* True if the peers get the wanted one. */
-bool own_declaration_is_declared(const OwnDeclaration *own, const HostStates *s);
+[[nodiscard]] bool own_declaration_is_declared(const OwnDeclaration *own, const HostStates *s);
 /* Declares and shrinks as far as that is safe. Returns 1 if there is a new declaration to send. */
 int own_declaration_update(OwnDeclaration *own, HostStates *s);
 
@@ -50,11 +50,11 @@ int peer_declaration_receive(
         PeerDeclaration *copy, HostState *h, uint64_t epoch, uint64_t serial, const char *text);
 
 /* For a peer that is down: whether that proves that the domain does not run there. */
-bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
-        const Inventory *inventory, const char *uuid, uint64_t now_usec);
+[[nodiscard]] bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h,
+        const Policy *policy, const Inventory *inventory, const char *uuid, uint64_t now_usec);
 /* The same for a lookup, with every domain that a host lists under this name or UUID. */
-bool peer_declaration_covers_target(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
-        const Inventory *inventory, const char *target, uint64_t now_usec);
+[[nodiscard]] bool peer_declaration_covers_target(const PeerDeclaration *copy, const HostState *h,
+        const Policy *policy, const Inventory *inventory, const char *target, uint64_t now_usec);
 /* For a peer that is down: its covered domains no longer count as running. The others may, as on an unresponsive host. */
 void peer_declaration_stop_covered(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
         Inventory *inventory, uint64_t now_usec);

@@ -9,12 +9,12 @@
 #include "peers/states/host-states.h"
 
 void fenced_set_add_all(FencedSet *set);
-bool fenced_set_has(const FencedSet *set, const char *uuid);
+[[nodiscard]] bool fenced_set_has(const FencedSet *set, const char *uuid);
 
 /* Call this before the domain is killed, or is reported off because the peer is down. */
 void fence_records_add(HostState *h, const char *uuid);
 /* True if the peer's records have the domain for its current epoch. */
-bool fence_records_have(const HostState *h, const char *uuid);
+[[nodiscard]] bool fence_records_have(const HostState *h, const char *uuid);
 
 /* For a report that acknowledges this host's epoch. */
 void fence_records_receive(HostStates *s, HostState *from, const HostReport *report);
@@ -22,12 +22,12 @@ void fence_records_receive(HostStates *s, HostState *from, const HostReport *rep
 /* Call this while fenced-gate is idle, which means that it has dealt with the last set. It gets s->fenced, unless that is empty. */
 void fence_records_hand_over(HostStates *s);
 /* True if a peer's records are not cleared yet. */
-bool fence_records_are_pending(const HostStates *s);
+[[nodiscard]] bool fence_records_are_pending(const HostStates *s);
 
 /* Whether the peer can have reported a domain of this host off. */
-bool fence_records_may_exist(const HostState *h);
+[[nodiscard]] bool fence_records_may_exist(const HostState *h);
 /* Notes which peers owe their records. Those that will never arrive stand for all domains. */
 void fence_records_update(HostStates *s);
 /* Whether this host has received the records of every peer that may have any, since its gate closed. Until then, its images are in
  * doubt. */
-bool fence_records_are_complete(const HostStates *s);
+[[nodiscard]] bool fence_records_are_complete(const HostStates *s);

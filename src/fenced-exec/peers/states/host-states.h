@@ -17,14 +17,14 @@ enum { FENCED_MAX = 64 };
 enum { GENERATION_SHIFT = 24 };
 
 /* The values of these two enumerations are wire numbers. */
-typedef enum GateKind {
+typedef enum GateKind : uint32_t {
         GATE_UNKNOWN = 0, /* the host has never reported */
         GATE_NONE = 1,
         /* 2 is reserved. A stored or relayed record can have it, and then has no gate to rely on */
         GATE_HOOK = 3,
 } GateKind;
 
-typedef enum Evidence {
+typedef enum Evidence : uint32_t {
         EVIDENCE_NONE = 0,
         EVIDENCE_FENCED = 1,
         EVIDENCE_MAINTENANCE = 2,
@@ -36,11 +36,11 @@ typedef enum Evidence {
 /* What hosts tell each other about one host. The higher (epoch, version) wins. */
 typedef struct HostRecord {
         uint32_t node;
-        uint32_t gate; /* GateKind */
+        GateKind gate;
         uint64_t epoch; /* the host increments it when it boots, or gains or loses its gate */
         uint64_t boot;
         uint32_t version; /* incremented by the peer that changes the evidence */
-        uint32_t evidence; /* Evidence */
+        Evidence evidence;
         uint32_t lasting; /* valid until the next epoch, because the host has a start gate */
         uint64_t until_usec; /* the operator keeps the host powered off until then; 0: no such promise */
         uint64_t serial, digest; /* of its declaration; 0 while it has none */
@@ -131,12 +131,13 @@ HostState *host_states_add(HostStates *s, uint32_t node);
 /* Invalidates pointers to peers. */
 void host_states_remove(HostStates *s, HostState *h);
 /* has_guests: the inventory lists fenceable domains there, or has no list. */
-bool host_states_may_remove(const HostStates *s, const HostState *h, bool has_guests, uint64_t now_usec);
+[[nodiscard]] bool host_states_may_remove(
+        const HostStates *s, const HostState *h, bool has_guests, uint64_t now_usec);
 
 /* This host and its peers. */
 HostSet host_states_hosts(const HostStates *s);
 /* True if the peer has declared another set of hosts. */
-bool host_states_counts_others(const HostStates *s, const HostState *h);
+[[nodiscard]] bool host_states_counts_others(const HostStates *s, const HostState *h);
 
 /* For a host without stored states. generation: higher than any that it had before, if possible; its peers correct a lower one. */
 void host_states_begin_generation(HostStates *s, uint64_t generation);
@@ -171,10 +172,10 @@ void host_states_withdraw(HostState *h);
 void host_states_doubt(HostState *h);
 
 /* True if this host and the peers that it is in contact with are a majority, or if there are only two hosts. */
-bool host_states_has_majority(const HostStates *s);
+[[nodiscard]] bool host_states_has_majority(const HostStates *s);
 /* True if the peer's gate cannot have opened without our knowledge. */
-bool host_states_can_last(const HostStates *s, const HostState *h);
-bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
+[[nodiscard]] bool host_states_can_last(const HostStates *s, const HostState *h);
+[[nodiscard]] bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);
 
 typedef enum Admission {
         ADMISSION_NONE = 0, /* the gate stays closed */
@@ -183,7 +184,7 @@ typedef enum Admission {
         ADMISSION_ALL, /* acknowledged by all peers */
 } Admission;
 
-Admission host_states_admission(const HostStates *s, uint64_t now_usec);
+[[nodiscard]] Admission host_states_admission(const HostStates *s, uint64_t now_usec);
 
 /* host-states-file.c: the states as text. docs/internals/host-states.md has the format. */
 

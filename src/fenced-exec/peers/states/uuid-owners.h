@@ -19,11 +19,11 @@ typedef struct UuidOwners {
 } UuidOwners;
 
 /* True if the declared UUID belongs to another machine. */
-bool uuid_is_borrowed(const UuidOwners *owners, const Declaration *d);
+[[nodiscard]] bool uuid_is_borrowed(const UuidOwners *owners, const Declaration *d);
 /* Makes the declaring machine the owner of its UUID, even if that is borrowed. Returns whether anything has changed. */
-bool uuid_owners_set(UuidOwners *owners, const Declaration *d);
+[[nodiscard]] bool uuid_owners_set(UuidOwners *owners, const Declaration *d);
 
 /* docs/internals/host-states.md has the format. The caller frees *ret. */
 int uuid_owners_format(const UuidOwners *owners, char **ret);
 /* Modifies the text. Returns false if it is damaged; *ret then has its readable lines. */
-bool uuid_owners_parse(char *text, UuidOwners *ret);
+[[nodiscard]] bool uuid_owners_parse(char *text, UuidOwners *ret);

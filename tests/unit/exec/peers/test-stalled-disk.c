@@ -83,9 +83,9 @@ Test(stalled_disk, a_guest_of_a_down_host_is_off_only_once_that_is_stored_even_i
         int stall = stall_disk(&t.members[0]);
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC / 2, &o);
         loop_until(t.event, store->job.states && fence_records_have(state_of(&t, 0, 2), VM("2")));
-        cr_assert_geq(sd_event_source_get_child_pid(store->child, &pid), 0);
+        cr_assert_geq(sd_event_source_get_child_pid(t.members[0].hosts->disk_child, &pid), 0);
         cr_assert_eq(kill(pid, SIGKILL), 0);
-        loop_until(t.event, store->stalled && store->child);
+        loop_until(t.event, store->stalled && t.members[0].hosts->disk_child);
         cr_expect_not(o.done);
         cr_expect(strstr(hosts_warning(t.members[0].hosts), "cannot be written"));
 
