@@ -2,7 +2,7 @@
 project('fence-virt', 'c',
         version: '0.9.0',
         license: 'LGPL-2.1-or-later',
-        meson_version: '>= 0.63.3',
+        meson_version: '>= 1.0',
         default_options: ['warning_level=2', 'buildtype=debugoptimized',
                           'b_pie=true', 'b_ndebug=false', 'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var', 'libexecdir=lib'])
 

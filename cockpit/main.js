@@ -79,7 +79,7 @@ async function copyCommand({ target }) {
     try {
         await navigator.clipboard.writeText(code.textContent || "");
         show(target, new Text("Copied"));
-    } catch (error) { // a remote page without TLS has no clipboard
+    } catch { // a remote page without TLS has no clipboard
         /** @type {Selection} */ (getSelection()).selectAllChildren(code);
         show(target, new Text("Press Ctrl+C"));
     }

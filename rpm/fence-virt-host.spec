@@ -15,7 +15,7 @@ Source0:        fence-virt-%{version}.tar.gz
 
 BuildRequires:  gcc >= 16
 BuildRequires:  make
-BuildRequires:  meson >= 0.63.3
+BuildRequires:  meson >= 1.0
 BuildRequires:  pkgconfig(json-c)
 BuildRequires:  pkgconfig(libacl)
 BuildRequires:  pkgconfig(libcpg)

@@ -119,6 +119,14 @@ for path in sys.argv[1:]:
 END
 }
 
+# Outside the source tree, so that no package or search has them. npm refuses a Node.js that is older than package.json asks for.
+node_dir=build-check/node
+install_node_linters() {
+        command -v npm >/dev/null || ! echo "npm is missing. Install Node.js 26, which Debian 12 and 13 lack" || return
+        mkdir -p $node_dir && cp -a tools/check.d/node/. $node_dir &&
+                npm ci --prefix $node_dir --prefer-offline --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
+}
+
 # flake8-exempt and mypy-exempt list the files that predate these checks.
 lint_selected() {
         local file
@@ -133,9 +141,10 @@ lint_selected() {
         while read -r file; do
                 check "mypy $file" mypy --strict --no-error-summary --cache-dir build-check/mypy "$file"
         done < <(lines "${python_files[@]}" | sed '/^tests\//d' | without tools/check.d/mypy-exempt)
-        if [ -n "$(selected_like ^cockpit/)" ]; then
-                check eslint env NODE_PATH=/usr/share/nodejs eslint -f unix cockpit
-                check "types of the Cockpit page" tsc -p cockpit
+        if [ -n "$(selected_like '^(cockpit|tools/check.d/node)/')" ]; then
+                check "npm installs the linters" install_node_linters
+                check eslint $node_dir/node_modules/.bin/eslint -c $node_dir/eslint.config.mjs cockpit $node_dir/eslint.config.mjs
+                check "types of the Cockpit page" $node_dir/node_modules/.bin/tsc -p cockpit
         fi
         if [ -n "$(selected_like ^ansible/)" ]; then
                 check ansible-lint quiet env ANSIBLE_ROLES_PATH=ansible/roles ansible-lint --offline --strict --profile production ansible
