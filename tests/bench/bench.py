@@ -16,16 +16,17 @@ from statistics import median
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import compare  # noqa: E402
+import goals  # noqa: E402
 from harness.hosts import QEMU_URI, URI  # noqa: E402
 from harness.stall import OTHER_URI  # noqa: E402
 
-# These goals are measured limits, as ratios to fence_virtd, with up to a fifth added for the drift between runs. docs/performance.md has their profiles.
-RAW_LIMITS = {'tcp': 1.7, 'multicast': 2}   # a listener, the executor, a worker and the journal do the work of one process
-AGENT_LIMIT = 0.8       # the same, after the start of a process and of libcrypto
-STEADY_LIMIT = 0.6      # one client waits for each reply, so the rate follows from the time of a raw status
-LIST_LIMIT = 0.14       # libvirt's daemon and library take more than half of it
-OFF_LIMIT = 0.25        # asked by a guest: QEMU takes most of it to exit
-START_LIMITS = {1: 0.55, 8: 0.3}   # libvirt's start is nearly all of it, and eight of them share the processors
+# Pairs of a goal that is missed and its limit, as ratios to fence_virtd. docs/performance.md has their profiles.
+RAW_GOALS = {'tcp': (1, 1.7), 'multicast': (1, 2)}   # a listener, the executor, a worker and the journal do the work of one process
+AGENT_GOAL = 0.75, 0.8  # the same, after the start of a process and of libcrypto
+STEADY_GOAL = 1.5, 0.6  # one client waits for each reply, so the rate follows from the time of a raw status
+LIST_GOAL = 0.05, 0.14  # libvirt's daemon and library take more than half of it
+OFF_GOAL = 0.2, 0.25    # asked by a guest: QEMU takes most of it to exit
+START_GOALS = {1: (0.35, 0.55), 8: (0.15, 0.3)}   # libvirt's start is nearly all of it, and eight of them share the processors
 
 STUCK_GOAL = 1500       # ms; 0.15 times what fence_virtd takes for a hung guest
 AWAY_GOAL = 7000        # ms, for a guest whose storage or libvirtd does not answer; the reply waits 5 s for libvirt's clean-up
@@ -118,9 +119,9 @@ class Bench:
                 answers[side].append(side(do, **order))
         return answers.values()
 
-    def row(self, name, unit, theirs, ours, goal='', met=None, n='', ratio=None, failed=0, their_failure=''):
+    def row(self, name, unit, theirs, ours, goal='', met=None, n='', ratio=None, failed=0, their_failure='', judged=None):
         """theirs, ours: one measurement of each round. failed: how many requests to this tree failed. their_failure: what to show if
-        the other side failed. goal, met and ratio are shown in the comparison with Debian only."""
+        the other side failed. judged: of goals.judge(), in place of goal and met. These and ratio are shown in the comparison with Debian only."""
         t, o = (median(values) if values else None for values in (theirs, ours))
         t, o = their_failure or t, f'{failed} failed' if failed else o
         if self.against or ratio is None:
@@ -129,27 +130,27 @@ class Bench:
             result = {'spreads': [None if their_failure else compare.spread(theirs), None if failed else compare.spread(ours)],
                       'verdict': o if failed else '' if their_failure else compare.verdict(theirs, ours, unit)}
         else:
-            result = {'goal': goal, 'met': met and not failed}
+            result = judged or goals.plain(goal, met)
+            result = goals.failed(result) if failed else result
         self.rows.append({'row': name, 'unit': unit, self.theirs.name: t, 'ours': o, 'ratio': ratio, 'n': n, **result})
         print(f'bench: {time.monotonic() - self.begin:4.0f} s  {name}', file=sys.stderr)
 
     def timed(self, name, theirs, ours, ratio=None, limit=None):
-        """A row from the answers {'seconds', 'failed'} of each round. The goal is a ratio to Debian, a limit in ms, or none."""
+        """A row from the answers {'seconds', 'failed'} of each round. The goal is a ratio to Debian with its limit, a limit in ms, or none."""
         d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
-        goal, met = '', None
+        judged = goals.NONE
         if ratio:
-            goal, met = f'<= {ratio} x', not failures(theirs) and median(o) <= ratio * median(d)
+            judged = goals.judge(float('inf') if failures(theirs) else median(o) / median(d), 'x', *ratio)
         elif limit:
-            goal, met = f'<= {limit} ms', median(o) <= limit
-        self.row(name, 'ms', d, o, goal, met, len(ours), failed=failures(ours),
+            judged = goals.judge(median(o), 'ms', limit)
+        self.row(name, 'ms', d, o, n=len(ours), failed=failures(ours), judged=judged,
                  their_failure=f'{failures(theirs)} failed' if failures(theirs) else '')
 
     # --- rows ---
     def latency(self, name, goal, rounds, count, pause=0, **load):
         theirs, ours = self.turns(rounds, 'load', pause, count=count, **load)
         d, o = msec(theirs), msec(ours)
-        self.row(name, 'ms', d, o, f'<= {goal} x' if goal else '', median(o) <= goal * median(d) if goal else None,
-                 f'{rounds} x {count}', failed=failures(ours))
+        self.row(name, 'ms', d, o, n=f'{rounds} x {count}', failed=failures(ours), judged=goal and goals.judge(median(o) / median(d), 'x', *goal))
 
     def cost(self, name, goal, baseline, rounds, count, measure):
         """Measures the overhead of a feature: alternates measure(side, PART) without and with it."""
@@ -212,15 +213,15 @@ class Bench:
         self.row(f'a good request while {what}', 'ms', theirs, ours, '<= 2 x unloaded', ratio <= 2, f'{rounds} x {count}',
                  f'{ratio:.2f} x unloaded', failures(loaded[self.ours]))
 
-    def at_once(self, one_name, eight_name, do, rounds, goals):
-        """A single request, and eight concurrent ones. goals: their ratios to Debian."""
+    def at_once(self, one_name, eight_name, do, rounds, ratios):
+        """A single request, and eight concurrent ones. ratios: their goals, as ratios to Debian."""
         one, eight = ([], []), ([], [])
         for _ in range(rounds):
             for answers, n in ((one, 1), (eight, 8)):
                 for all_of_side, new in zip(answers, self.turns(1, do, n=n)):
                     all_of_side += new
-        self.timed(one_name, *one, ratio=goals[0])
-        self.timed(eight_name, *eight, ratio=goals[1])
+        self.timed(one_name, *one, ratio=ratios[:1])
+        self.timed(eight_name, *eight, ratio=ratios[1:])
 
     def libvirt_at_once(self, rounds):
         answers = [self.ours('libvirt_destroy', n=n) for _ in range(rounds) for n in (1, 8)]
@@ -232,7 +233,7 @@ class Bench:
         for n, name in (1, 'one QEMU machine rebooted'), (8, '8 QEMU machines rebooted at once'):
             theirs, ours = self.turns(self.rounds(5, 3), 'machines_reboot', n=n)
             for part, until in ('replied', 'reply'), ('running', 'running again'):
-                self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours], ratio=START_LIMITS[n] if part == 'running' else None)
+                self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours], ratio=START_GOALS[n] if part == 'running' else None)
         if not self.against:
             answers = [self.ours('reboot_beside_hung_cleanup') for _ in range(self.rounds(5, 3))]
             usual, beside = ([r[part]['seconds'] * 1000 for r in answers] for part in ('usual', 'beside'))
@@ -242,7 +243,7 @@ class Bench:
 
     def hung_qemu(self):
         rounds = self.rounds(3, 1)
-        self.timed('a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
+        self.timed('a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=(0.1,))
         for name, steps in STUCK.items():
             self.timed(name, *self.turns(rounds, 'stuck_machine_off', steps=steps), limit=STUCK_GOAL)
         for name, do in ('on dead storage', 'dead_storage_off'), ('while libvirtd hangs', 'hung_libvirtd_off'):
@@ -251,9 +252,9 @@ class Bench:
     def asked_by_guest(self):
         """The other rows with QEMU are asked by a key alone."""
         self.both('host_up', transport='serial', uris=[QEMU_URI], target='qemu1')
-        self.timed('a guest asks: one QEMU machine off', *self.turns(self.rounds(7, 5), 'machine_off'), ratio=OFF_LIMIT)
+        self.timed('a guest asks: one QEMU machine off', *self.turns(self.rounds(7, 5), 'machine_off'), ratio=OFF_GOAL)
         rounds = self.rounds(3, 1)
-        self.timed('a guest asks: a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
+        self.timed('a guest asks: a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=(0.1,))
         self.timed('a guest asks: a QEMU machine off on dead storage', *self.turns(rounds, 'dead_storage_off'), limit=GUEST_AWAY_GOAL)
         self.timed('a guest asks: a QEMU machine off while libvirtd hangs', *self.turns(rounds, 'hung_libvirtd_off'), limit=GUEST_AWAY_GOAL)
         self.both('host_down')
@@ -291,8 +292,8 @@ class Bench:
         d, o = ([end / begin for begin, end in zip(*side)] for side in zip(first, last))
         n = f'{rounds} x {seconds} s'
         self.row('steady load: last quarter / first quarter', '', d, o, '>= 0.9', median(o) >= 0.9, n, '', failures(ours))
-        self.row('steady load: answers per second at the end', '/s', *last, f'>= {STEADY_LIMIT} x',
-                 median(last[1]) >= STEADY_LIMIT * median(last[0]), n)
+        self.row('steady load: answers per second at the end', '/s', *last, n=n,
+                 judged=goals.judge(median(last[1]) / median(last[0]), 'x', *STEADY_GOAL, '>='))
 
     def down(self):
         self.both('libvirtd_down')
@@ -359,9 +360,9 @@ class Bench:
         self.both('host_up', transport='tcp')
         # The speed of a shared machine drifts within a second, which short turns even out. A spread needs long ones.
         turns = 1 if self.against else 10
-        self.latency('agent and host, status, tcp', AGENT_LIMIT, rounds * turns, self.n(200, 100) // turns, agent=True)
+        self.latency('agent and host, status, tcp', AGENT_GOAL, rounds * turns, self.n(200, 100) // turns, agent=True)
         self.fx2('FX2: agent and host, status, tcp', rounds, self.n(200, 50))
-        self.latency('raw status, tcp', RAW_LIMITS['tcp'], rounds * turns, self.n(2000, 500) // turns)
+        self.latency('raw status, tcp', RAW_GOALS['tcp'], rounds * turns, self.n(2000, 500) // turns)
         self.latency('raw request without a lookup, tcp', None, rounds * turns, self.n(2000, 500) // turns, action='null', expect=1)
         few = self.statuses()
         if not self.against:
@@ -376,9 +377,9 @@ class Bench:
         self.both('host_up', transport='multicast')
         burst = {'transport': 'multicast', 'count': 80, 'pause': 3}
         short = {'transport': 'multicast', 'count': 80 // turns, 'pause': 3 / turns}
-        self.latency('agent and host, status, multicast', AGENT_LIMIT, rounds * turns, agent=True, **short)
+        self.latency('agent and host, status, multicast', AGENT_GOAL, rounds * turns, agent=True, **short)
         self.fx2('FX2: agent and host, status, multicast', rounds, **burst)
-        self.latency('raw status, multicast', RAW_LIMITS['multicast'], rounds * turns, **short)
+        self.latency('raw status, multicast', RAW_GOALS['multicast'], rounds * turns, **short)
         time.sleep(3)
         self.hang('a guest does not answer the call back', 'callback', transport='multicast', count=20, pause=6)
 
@@ -392,7 +393,7 @@ class Bench:
 
         self.both('domains_up', n=5000, running=8)
         self.both('host_up', transport='tcp')
-        self.latency('list of 5000', LIST_LIMIT, self.rounds(3, 2), self.n(10, 5), action='list', target='')
+        self.latency('list of 5000', LIST_GOAL, self.rounds(3, 2), self.n(10, 5), action='list', target='')
         if not self.against:
             self.row("libvirt's own list of 5000", 'ms', [], msec([self.ours('libvirt_list', count=self.n(10, 5))]))
         self.hang('a list of 5000 is not read', 'unread', guest=True)
@@ -409,15 +410,14 @@ class Bench:
         if self.against:
             print(f'{"":58} {self.against:>13} {"spread":>10} {"this tree":>13} {"spread":>10} {"ratio":>8}  verdict')
         else:
-            print(f'{"":58} {"Debian":>13} {"this tree":>12} {"ratio":>16}  goal')
+            print(f'{"":58} {"Debian":>13} {"this tree":>12} {"ratio":>16}  {goals.HEADING}')
         for r in self.rows:
             theirs, ours, *spreads = (show(v, r['unit']) for v in (r[self.theirs.name], r['ours'], *r.get('spreads', ())))
             ratio = r['ratio'] if isinstance(r['ratio'], str) else '' if r['ratio'] is None else f'{r["ratio"]:.2f} x'
             if self.against:
                 print(f'{r["row"]:58} {theirs:>13} {spreads[0]:>10} {ours:>13} {spreads[1]:>10} {ratio:>8}  {r["verdict"]}')
             else:
-                mark = '' if r['met'] is None else 'met' if r['met'] else 'MISSED'
-                print(f'{r["row"]:58} {theirs:>13} {ours:>12} {ratio:>16}  {r["goal"]:21} {mark}')
+                print(f'{r["row"]:58} {theirs:>13} {ours:>12} {ratio:>16}  {goals.columns(r)}')
 
     def conclude(self):
         """The exit status."""
@@ -425,9 +425,7 @@ class Bench:
             bad = [r for r in self.rows if r['verdict'] not in ('', 'same', 'faster', 'allowed')]
             print(f'bench: {len(bad)} of {len(self.rows)} rows slower than {self.against}, or failed')
             return 1 if bad else 0
-        goals = [r['met'] for r in self.rows if r['met'] is not None]
-        print(f'bench: {sum(goals)} of {len(goals)} goals met')
-        return 0 if all(goals) else 1
+        return goals.conclude(self.rows)
 
 
 def main():

@@ -13,6 +13,8 @@ import sys
 import time
 from statistics import median
 
+import goals
+
 KEY = '/etc/fence-virt/keys/default.key'
 HERE, THERE = 'vm1', 'vm401'        # a domain of the first host, and one of the second
 CPU_PROGRAM = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'cpu.py')
@@ -62,7 +64,7 @@ class Cluster:
 
 def row(name, value, unit, goal, met):
     """The same fields as a row of bench.py. Debian takes no part."""
-    return {'row': name, 'unit': unit, 'debian': None, 'ours': value, 'ratio': None, 'goal': goal, 'met': met}
+    return {'row': name, 'unit': unit, 'debian': None, 'ours': value, 'ratio': None, **goals.plain(goal, met)}
 
 
 def measure_off(cluster, quick):
@@ -137,10 +139,10 @@ def measure_cost(cluster, quick, baseline_path):
 
 def publish(rows, path):
     """Prints the rows, and appends them to the file of --json. Returns the exit status."""
+    print(f'{"":103}{goals.HEADING}')
     for r in rows:
-        mark = '' if r['met'] is None else 'met' if r['met'] else 'MISSED'
         value = r['ours'] if isinstance(r['ours'], str) else f'{r["ours"]} {r["unit"]}'
-        print(f'{r["row"]:58} {"-":>13} {value:>12} {"":>16}  {r["goal"]:21} {mark}')
+        print(f'{r["row"]:58} {"-":>13} {value:>12} {"":>16}  {goals.columns(r)}')
     lines = ''.join(json.dumps(r) + '\n' for r in rows)
     if path == '-':
         print(lines, end='')

@@ -5,9 +5,9 @@
 #   target_define HOST NAME   defines a domain whose fence is timed, see define-domain; target_start HOST NAME also starts it
 quick_start=
 
-# A measured limit, as a ratio to fence_virtd. That takes libvirt's word for a stopped domain. We examine its processes, log and disks twice: to
+# The goal and the limit, as ratios to fence_virtd. That takes libvirt's word for a stopped domain. We examine its processes, log and disks twice: to
 # authorize the request and choose the host that answers, and then under the domain's lock.
-crashed_limit=3
+crashed_goal=1:3
 
 target_define() {
         host "$1" "$top/tests/bench/define-domain" "$2" || die "cannot define $2 on $1"

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """ratios.py TIMES [--json FILE]: prints the medians of a shell script's measurements, and their ratios. Each line of TIMES has a row's name,
-its goal or "inf" for none, "debian", "virsh", "theirs" or "ours", and milliseconds or "inf" for a failure, separated by tabs. A row with the
-side "plain" is compared with that instead of fence_virtd. "theirs" is the commit of --against. Exits with 1 if a goal is missed, or a row
-is slower than with that commit."""
+its goal as GOAL, GOAL:LIMIT or "inf" for none, "debian", "virsh", "theirs" or "ours", and milliseconds or "inf" for a failure, separated by
+tabs. A row with the side "plain" is compared with that instead of fence_virtd. "theirs" is the commit of --against. Exits with 1 if a row is
+over its limit, or slower than with that commit."""
 
 import argparse
 import collections
@@ -12,6 +12,7 @@ import sys
 from statistics import median
 
 import compare
+import goals
 
 
 def describe(msec):
@@ -31,21 +32,21 @@ arguments = parser.parse_args()
 times = collections.defaultdict(lambda: collections.defaultdict(list))
 for line in arguments.times:
     name, goal, side, msec = line.split('\t')
-    times[name, float(goal)][side].append(float(msec))
-missed = not times
+    times[name, goal][side].append(float(msec))
+rows, is_slower = [], False
+print(f'{"":76} {"this tree":>11} {"reference":>11} {"ratio":>8}  {goals.HEADING}')
 for (name, goal), sides in times.items():
     medians = {side: median(values) for side, values in sides.items()}
-    reference, other = (medians['plain'], 'on a plain host') if 'plain' in medians else (medians['debian'], 'with fence_virtd')
-    ours = medians['ours']
-    met = all(map(math.isfinite, sides['ours'])) and ours <= goal * reference
-    missed |= not met
-    verdict = f' (goal: <= {goal} x, {"met" if met else "MISSED"})' if math.isfinite(goal) else ''
+    reference, ours = medians.get('plain') or medians['debian'], medians['ours']
+    judged = goals.NONE if goal == 'inf' else goals.judge(ours / reference, 'x', *map(float, goal.split(':')))
+    rows.append(judged if all(map(math.isfinite, sides['ours'])) else goals.failed(judged))
     change = compare.verdict(sides['theirs'], sides['ours'], 'ms') if len(sides.get('theirs', ())) > 1 else 'one round'
-    missed |= change == 'slower'
-    print(f'{name}: {describe(ours)}, {other} {describe(reference)}: {ours / reference:.2f} x{verdict}' +
+    is_slower |= change == 'slower'
+    print(f'{name:76} {describe(ours):>11} {describe(reference):>11} {ours / reference:6.2f} x  {goals.columns(rows[-1])}' +
           (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else '') +
           (f'; with {arguments.against} {describe(medians["theirs"])} (this tree: {change})' if 'theirs' in medians else ''))
     if arguments.json:
         print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / reference),
-                          'n': len(sides['ours']), 'goal': f'<= {goal} x', 'met': met}), file=arguments.json)
-sys.exit(missed)
+                          'n': len(sides['ours']), **rows[-1]}), file=arguments.json)
+print('The reference is a plain host.' if any('plain' in sides for sides in times.values()) else 'The reference is fence_virtd.')
+sys.exit(goals.conclude(rows) or is_slower or not rows)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""verbs-report.py ROWS verbs|status [--json FILE]: prints the rows of tests/bench/verbs, and exits with 1 if one has failed or misses its goal."""
+"""verbs-report.py ROWS verbs|status [--json FILE]: prints the rows of tests/bench/verbs, and exits with 1 if one has failed or is over its limit."""
 
 import argparse
 import json
@@ -7,15 +7,17 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
+import goals
+
 Row = dict[str, Any]
-Goal = tuple[str, float, float]  # what is compared, its value and its limit
 
 SMALL_READ_MSEC = 100
+LARGE_STATUS = 2  # times virsh list --all
 GROWTH = 12
 HOOK_SHARE = 0.1  # of virsh start
 
 # These reads take longer than SMALL_READ_MSEC, and the large status more than twice as long as virsh list --all. They have measured limits
-# instead, as ratios to that command. docs/performance.md has their profiles.
+# too, as ratios to that command. docs/performance.md has their profiles.
 SURVEYS = ('explain web1 off web2', 'verdict', 'host --json')
 STATUSES = ('status', 'metrics', 'Cockpit: a refresh')
 DOCTORS = ('doctor', 'test web')
@@ -42,19 +44,23 @@ NOT_TIMED = {
 }
 
 
-def goals(row: Row, tenth: Row | None) -> Iterator[Goal]:
+def judgements(row: Row, tenth: Row | None) -> Iterator[Row]:
     """tenth: the same row with a tenth of the members and records."""
     limit = LIMITS.get((row['site'], row['size']), {}).get(row['command'])
-    if limit:
-        yield 'x virsh list --all', row['ours'] / row['virsh'], limit
-    elif row['kind'] == 'read' and row['size'] == 0:
-        yield 'ms', row['ours'], SMALL_READ_MSEC
+    if row['kind'] == 'read' and row['size'] == 0:
+        judged = goals.judge(row['ours'], 'ms', SMALL_READ_MSEC)
+        if limit:
+            measured = goals.judge(row['ours'] / row['virsh'], 'x virsh list', limit)
+            judged.update(limit=measured['limit'], within_limit=measured['within_limit'])
+        yield judged
+    elif limit:
+        yield goals.judge(row['ours'] / row['virsh'], 'x virsh list', LARGE_STATUS, limit)
     elif row['kind'] == 'hook':
-        yield 'x virsh start', row['ours'] / row['virsh'], HOOK_SHARE
+        yield goals.judge(row['ours'] / row['virsh'], 'x virsh start', HOOK_SHARE)
     if tenth and row['ours']:
-        yield 'x the time with 100', row['ours'] / tenth['ours'], GROWTH
+        yield goals.judge(row['ours'] / tenth['ours'], 'x time with 100', GROWTH)
     if tenth and 'kib' in row:
-        yield 'x the memory with 100', row['kib'] / tenth['kib'], GROWTH
+        yield goals.judge(row['kib'] / tenth['kib'], 'x memory with 100', GROWTH)
 
 
 def cell(number: float | None, digits: int) -> str:
@@ -90,20 +96,22 @@ def main() -> bool:
     print('\nThe last columns are for the largest size. "x virsh" compares with virsh list --all, and for the hook with virsh start.')
     for verbs, reason in NOT_TIMED.items() if arguments.part == 'verbs' else ():
         print(f'Not timed: {verbs}: {reason}.')
-    n_goals = n_missed = 0
+    judged = []
+    print(f'\n{"rows that miss a goal":76} {goals.HEADING}')
     for (site, command, size), row in rows.items():
-        own = list(goals(row, rows[site, command, 100] if size == 1000 else None))
-        missed = [f'{value:.2f} {unit} (goal: <= {limit}, MISSED)' for unit, value, limit in own if value > limit]
-        failed = [f'FAILED, {row["error"]}'] if row.get('error') else []
-        row.update(row=f'{command}: {site}, {size} further members', unit='ms', met=not missed and not failed,
-                   goal=', '.join(f'<= {limit} {unit}' for unit, _, limit in own))
-        for text in missed + failed:
-            print(f'{row["row"]}: {text}')
-        n_goals, n_missed = n_goals + len(own), n_missed + len(missed)
-    print(f'{n_goals - n_missed} of {n_goals} goals are met.', flush=True)
+        own = list(judgements(row, rows[site, command, 100] if size == 1000 else None))
+        own += [goals.plain(f'FAILED, {row["error"]}', False)] if row.get('error') else []
+        row.update(row=f'{command}: {site}, {size} further members', unit='ms',
+                   **{key: ', '.join(each[key] for each in own) for key in ('goal', 'limit')},
+                   **{key: all(each[key] for each in own) for key in ('met', 'within_limit')})
+        for each in own:
+            if not each['met'] or not each['within_limit']:
+                print(f'{row["row"]:76} {goals.columns(each)}')
+        judged += own
+    status = goals.conclude(judged)
     for row in rows.values() if arguments.json else ():
         print(json.dumps(row), file=arguments.json)
-    return not rows or not all(row['met'] for row in rows.values())
+    return not rows or bool(status)
 
 
 sys.exit(main())
