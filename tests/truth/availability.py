@@ -62,9 +62,13 @@ def is_alone(entries, request, host):
 
 
 def was_reachable(entries, request, host):
-    """While a host cannot receive a multicast request, another host may reply that it has no such guest."""
-    return request['host'] != '*' or \
-        not any(overlaps(op, request['begin'], request['end']) for op in of(entries, 'operation', host=host) if op['name'] in CUTS)
+    """While a host cannot receive a multicast request, another host may reply that it has no such guest. An agent that has the host's
+    address gives up connecting after some seconds, so that request needs the cable at some time."""
+    cuts = [op for op in of(entries, 'operation', host=host) if op['name'] in CUTS and overlaps(op, request['begin'], request['end'])]
+    if request['host'] == '*':
+        return not cuts
+    return 'by' in request or not any(overlaps(op, request['begin'], request['begin'] + SETTLED) and
+                                      overlaps(op, request['end'] - SETTLED, request['end']) for op in cuts)
 
 
 def is_known(entries, request):

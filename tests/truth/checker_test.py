@@ -422,6 +422,8 @@ EXPECTED = {
        for name in HANGS if name != 'freeze'},
     'a request by multicast while the cable was cut': (
         [RUNS, request(10, 12, 'off', 1, host='*'), op(9, 11, 'cut_cable', host='a')], 0),
+    'a request that ends before the cable returns': ([RUNS, request(10, 13, 'off', 1), op(9, 14, 'cut_cable', host='a')], 0),
+    'a request that outlasts the cut': ([RUNS, request(10, 13, 'off', 1), op(9, 11, 'cut_cable', host='a')], 1),
     'a request to start a guest that we kill meanwhile': ([process(0, 11), request(10, 12, 'on', 1)], 0),
     'a request about a guest that was lost when it was defined': (
         [op(5, 6, 'start', guest='here', status=-9, output=''), request(10, 12, 'on', 1, guest='here')], 0),

@@ -86,7 +86,7 @@ def print_requests(entries, run_info, found):
     expected = availability.expected(entries, run_info)
     failed = [request for request in expected if not availability.succeeded(request) or id(request) in violating]
     for request in failed:
-        print(f'unexpected failure: {describe(request, run_info["begin"])}')
+        print(f'FAIL a provable request has failed: {describe(request, run_info["begin"])}')
         for reason in reasons(entries, request):
             print(f'       reason: {reason}')
     if of(entries, 'outage'):
