@@ -141,8 +141,7 @@ static Cause departure_in_log(Evaluation *e, bool has_arrived) {
 
         if (log.is_accounted || (log.end == LOG_END_ARRIVAL && has_arrived))
                 return CAUSE_NONE;
-        return causes[stop_find_departure(
-                log.end, e->site->is_only_host, fact_markers(e).hook_is_active)];
+        return causes[stop_find_departure(log.end, e->site->is_only_host, fact_markers(e).hook_is_active)];
 }
 
 Cause domain_departure(Evaluation *e, bool has_arrived) {
