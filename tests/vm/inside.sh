@@ -36,11 +36,11 @@ channel() { # shared | own NAME | bind
         echo "<channel type='unix'>$source<target type='virtio' name='org.fencevirt.0'/></channel>"
 }
 
-define() { # NAME [DEVICES [OS]]; without OS, it stays in its firmware
+define() { # NAME [DEVICES [OS]]; without OS, it stays in its firmware. $elements goes beside the devices
         truncate -s 1M "$images/$1.img"
         virsh -q define /dev/stdin <<END
-<domain type='qemu'>
-  <name>$1</name><uuid>$(uuid "$1")</uuid><memory unit='MiB'>160</memory>
+<domain type='${domain_type:-qemu}'>
+  <name>$1</name><uuid>$(uuid "$1")</uuid><memory unit='MiB'>160</memory>${elements:-}
   <os><type arch='x86_64' machine='pc'>hvm</type>${3:-}</os><features><acpi/></features>
   <devices>
     <controller type='usb' model='none'/><memballoon model='none'/><controller type='virtio-serial'/>

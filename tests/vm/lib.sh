@@ -30,11 +30,11 @@ share_packages() { # RELEASE
 }
 
 # The module for vsock is loaded only here: it would take CID 2 away from the loopback that other tests use.
-share_guest() {
+share_guest() { # AGENT
         local image=$top/build-check/guest/vm module
         "$top/tools/guest-image" "$image" || die "no image of a guest"
         module=$(find "$image/../kernel" -name vmw_vsock_virtio_transport.ko)
-        "$top/tools/guest-image" "$image" "$scratch/agent/usr/sbin/fence_virt=/usr/sbin/fence_virt" "$module=/vsock.ko" || die "no image of a guest"
+        "$top/tools/guest-image" "$image" "$1=/usr/sbin/fence_virt" "$module=/vsock.ko" || die "no image of a guest"
         cp -r "$image" "$vm_dir/share/guest"
 }
 
@@ -46,7 +46,7 @@ vm_boot() {
 vm_up() {
         vm_image=$("$top/tools/vm-image" "$1") || die "no image of $1"
         share_packages "$1"
-        share_guest
+        share_guest "$scratch/agent/usr/sbin/fence_virt"
         cp "$top/tests/vm/inside.sh" "$vm_dir/share"
         at_exit "$top/tools/vm-host" down "$vm_dir"
         vm_boot "${@:2}"
