@@ -126,7 +126,7 @@ disk_xml() {
 # libvirt has an element for it only since 9.6, and QEMU 8.1 renamed the option.
 teardown_xml() {
         local arguments=(-async-teardown)
-        [[ $(qemu-system-x86_64 -help) != *-run-with* ]] || arguments=(-run-with async-teardown=on)
+        [[ $(chroot "${LAB_ROOT:-/}" qemu-system-x86_64 -help) != *-run-with* ]] || arguments=(-run-with async-teardown=on)
         echo "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>$(printf "<arg value='%s'/>" "${arguments[@]}")</commandline>"
 }
 

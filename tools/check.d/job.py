@@ -102,7 +102,7 @@ def execute(name: str, kind: Kind, seconds: str, command: list[str], parent_pipe
 
     os.environ["LAB_TAG"], cgroup = make_cgroup()
     # meson has set MALLOC_PERTURB_, which would slow down every program that a script runs.
-    for variable in ("CHECK_GROUPS", "LAB_DIR", "MALLOC_PERTURB_"):
+    for variable in ("CHECK_GROUPS", "CHECK_PROMISES", "LAB_DIR", "MALLOC_PERTURB_"):
         os.environ.pop(variable, None)
     log = file_of(name, ".log")
     error_log = file_of(name, ".log.err") if kind is Kind.SCRIPT else log

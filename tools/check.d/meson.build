@@ -5,17 +5,18 @@ project('check', meson_version: '>= 1.0')
 fs = import('fs')
 top = fs.parent(fs.parent(meson.project_source_root()))
 
-# The priorities. Only the jobs of the last run beside others.
-without_needs = 3
-preparation = 2
-alone = 1
+# The priorities. Only the jobs of the last two run beside others.
+without_needs = 4
+preparation = 3
+alone = 2
+shared_and_long = 1
 shared = 0
 
 # groups   those of tools/deps, beside "build"
 # needs    arguments of tools/check.d/prepare
 # scripts  below tests [all in the folder of the stage's name]
 # program  true: the stage is the program of its name in this folder, and each PASS or FAIL line of that is a test
-# priority that of a program [without_needs]
+# priority that of a program [without_needs], or of the scripts that need not run alone [shared]
 # seconds  the timeout [1800 for a script, 7200 for a program]
 stages = {
         'lint': {'groups': 'unit clang lint', 'program': true},
@@ -30,7 +31,7 @@ stages = {
         'model': {'groups': 'model'},
         'fuzz': {'groups': 'clang', 'program': true},
         'options': {'groups': 'unit lab'},
-        'package': {'groups': 'unit package lab guest', 'needs': ['programs', 'tested-packages']},
+        'package': {'groups': 'unit package lab guest', 'needs': ['programs', 'packages']},
         'upgrade': {'groups': 'unit history lab corosync doctor bmc', 'needs': ['programs']},
         'interop': {'groups': 'unit interop lab guest networks hosts', 'needs': ['programs']},
         'guest': {'groups': 'unit lab guest networks hosts operator doctor', 'needs': ['programs']},
@@ -42,7 +43,8 @@ stages = {
         'truth': {'groups': 'unit lab guest hosts bmc', 'needs': ['programs'], 'program': true, 'priority': alone},
         'long': {'groups': 'unit history lab guest networks hosts operator resources doctor bmc', 'needs': ['programs']},
         'vm': {'groups': 'unit package lab guest corosync doctor vm cross', 'needs': ['programs', 'packages', 'other-packages'],
-                'seconds': 5400},
+                'seconds': 5400, 'priority': shared_and_long},
+        'testing': {'groups': 'unit lab guest hosts tpm doctor roots', 'needs': ['programs', 'testing-root']},
         'pacemaker': {'groups': 'unit lab hosts vm doctor', 'needs': ['programs', 'pacemaker-root']},
         'releases': {'groups': 'roots', 'program': true, 'seconds': 43200},
 }
@@ -53,10 +55,12 @@ find_scripts = '''cd "$0/tests" && for file in "$1"/*; do
         [ -f "$file" ] || continue
         if [ -x "$file" ] || [ "$(head -c 2 "$file")" = '#!' ]; then echo "$file"; fi
 done'''
+find_for_testing = 'cd "$0/tests" && grep -s "^# Promises on testing: " */* | cut -d : -f 1'
 releases = run_command('awk', '/^[0-9]/ { print $1 }', top / 'tools/releases', check: true).stdout().split()
 
 trixie = {'suffix': '@trixie', 'needs': ['programs', 'trixie-root'], 'env': {'LAB_ROOT': top / 'build-package/root'}}
 testing = {'suffix': '@testing', 'env': {'NODE_ROOT': top / 'build-check/pacemaker-root'}}
+testing_hosts = {'suffix': '@testing', 'env': {'LAB_ROOT': '/var/cache/fence-virt-vm/testing-root'}, 'line': '\n# Promises on testing: '}
 
 # The arguments of job.py are the name, the kind, the timeout and the command. meson's own timeout is a last resort, since it leaves a
 # script half a second to clean up.
@@ -78,11 +82,19 @@ foreach stage, row : stages
         # Pairs of scripts, and how their jobs differ from the row
         sets = [[scripts, {}]]
         if stage == 'tools'
-                sets += [[['bench/chart_test.py', 'bench/compare_test.py', 'truth/checker_test.py'], {}]]
+                sets += [[['bench/chart_test.py', 'bench/compare_test.py', 'bench/goals_test.py', 'truth/checker_test.py'], {}]]
         elif stage == 'package'
                 # Also the scripts whose result depends on the version of libvirt or Pacemaker
                 sets += [[scripts + ['lab/states', 'lab/restart-definition', 'lab/migration-state', 'lab/snapshots'], trixie],
                         [['operator/pacemaker-domains'], trixie + {'env': {'NODE_ROOT': top / 'build-package/root'}}]]
+        elif stage == 'testing'
+                sets = [[run_command('sh', '-c', find_for_testing, top, check: true).stdout().split(), testing_hosts]]
+        elif stage == 'vm'
+                # These install the build, and need no packages
+                sets = []
+                foreach script : scripts
+                        sets += [[[script], script.startswith('vm/kvm') ? {'groups': 'unit lab guest vm', 'needs': ['programs']} : {}]]
+                endforeach
         elif stage == 'pacemaker'
                 sets = [[['cluster/device-timing'] + scripts, testing]]
         endif
@@ -98,7 +110,12 @@ foreach stage, row : stages
                                 seconds = text.split('\n# Timeout: ')[1].split()[0].to_int()
                         endif
 
+                        line = settings.get('line', 'suffix' in settings ? '' : '\n# Promises: ')
+                        promises = line != '' and text.contains(line) ? text.split(line)[1].split('\n')[0] : ''
+                        is_alone = is_alone or promises.contains('; alone')
+
                         needs = settings.get('needs', [])
+                        needs += name == 'package/lintian' ? ['tested-packages'] : []
                         needs += text.contains('"$BUILD"') ? ['programs'] : []
                         needs += text.contains('$BUILD/tests/unit/') ? ['unit-programs'] : []
                         foreach version : releases
@@ -109,14 +126,15 @@ foreach stage, row : stages
 
                         command = (script.endswith('.py') ? ['python3'] : []) + [top / 'tests' / script]
                         test(name, python, args: [job, name, 'script', seconds.to_string(), command], suite: stage,
-                                env: settings.get('env', {}) + {'CHECK_GROUPS': row['groups'], 'CHECK_NEEDS': ' '.join(needs)},
-                                timeout: seconds + margin, is_parallel: not is_alone, priority: is_alone ? alone : shared)
+                                env: settings.get('env', {}) + {'CHECK_GROUPS': settings['groups'], 'CHECK_NEEDS': ' '.join(needs),
+                                        'CHECK_PROMISES': promises.split(';')[0]},
+                                timeout: seconds + margin, is_parallel: not is_alone, priority: is_alone ? alone : row.get('priority', shared))
                 endforeach
         endforeach
 endforeach
 
 # In this order: the packages that were built with their tests also serve as "packages".
-preparations = ['programs', 'unit-programs', 'tested-packages', 'packages', 'trixie-root', 'other-packages', 'pacemaker-root']
+preparations = ['programs', 'unit-programs', 'tested-packages', 'packages', 'trixie-root', 'other-packages', 'pacemaker-root', 'testing-root']
 foreach version : releases
         preparations += 'release-' + version
 endforeach

@@ -35,6 +35,7 @@ class Job:
     is_alone: bool
     groups: list[str]  # of tools/deps
     needs: list[str]  # names of preparations
+    promises: list[str]  # their numbers
     result: Result | None = None
 
 
@@ -64,19 +65,20 @@ def set_up(build: str) -> list[Job]:
         refuse(f"cannot set up tools/check.d/meson.build:\n{setup.stdout}")
     tests = json.loads(Path(build, "meson-info/intro-tests.json").read_text())
     return [Job(test["name"], test["suite"][0].removeprefix("check:"), not test["is_parallel"], test["env"].get("CHECK_GROUPS", "").split(),
-                [f"prepare/{need}" for need in test["env"].get("CHECK_NEEDS", "").split()])
+                [f"prepare/{need}" for need in test["env"].get("CHECK_NEEDS", "").split()], test["env"].get("CHECK_PROMISES", "").split())
             for test in sorted(tests, key=lambda test: -int(test["priority"]))]
 
 
 def select(jobs: list[Job], names: list[str]) -> list[Job]:
-    """Adds the preparations. A name is that of a stage or a job, "full" or "long"."""
+    """Adds the preparations. A name is that of a stage or a job, "promises", "full" or "long"."""
     patterns = re.findall(r"^[^#\s]\S*", (TOP / "tools/check.d/long").read_text(), re.M)
 
     def names_of(job: Job) -> set[str]:
+        names = {job.stage, job.name, "promises"} if job.promises else {job.stage, job.name}
         if job.stage in NAMED_ONLY:
-            return {job.stage, job.name}
+            return names
         is_long = job.stage == "long" or any(fnmatchcase(job.name, pattern) for pattern in patterns)
-        return {job.stage, job.name, "long" if is_long else "full"}
+        return names | {"long" if is_long else "full"}
 
     chosen = [job for job in jobs if job.stage != "prepare" and names_of(job).intersection(names)]
     if unknown := set(names).difference(*map(names_of, chosen)):
@@ -107,6 +109,23 @@ def report(job: Job, result: Result, selected: list[Job]) -> None:
         print(f"FAIL {failure}"[:400])
     if all(other.result for other in stage):
         print(f"{job.stage}: {summary(stage)} ({sum(other.result.seconds for other in stage if other.result):.0f} s)")
+
+
+def read_promises() -> dict[str, str]:
+    return dict(re.findall(r"^(\d+) +(.*)", (TOP / "tools/check.d/promises").read_text(), re.M))
+
+
+def check_promises(jobs: list[Job]) -> None:
+    """A mistyped number would take a script out of its row unnoticed."""
+    if odd := set(read_promises()).symmetric_difference(number for job in jobs for number in job.promises):
+        refuse(f'promise {min(odd)} is missing from tools/check.d/promises, or from the lines "# Promises:" of the scripts')
+
+
+def report_promises(selected: list[Job]) -> None:
+    for number, title in read_promises().items():
+        jobs = [job for job in selected if number in job.promises]
+        failed = [job.name for job in jobs if not job.result or job.result.failures]
+        print(f"promise {number:>2}  {title:56} {'FAILED' if failed else 'shown ':6}  {' '.join(failed or (job.name for job in jobs))}")
 
 
 def describe_progress(log: Path) -> str:
@@ -157,7 +176,7 @@ def lock_checkout() -> int:
     return fd
 
 
-def run_tests(build: str, jobs: list[Job], selected: list[Job]) -> int:
+def run_tests(build: str, jobs: list[Job], selected: list[Job], shows_promises: bool) -> int:
     lock_fd = lock_checkout()
     LEFT.write_text(names_left(jobs, selected) + "\n")
     for job in selected:
@@ -193,6 +212,8 @@ def run_tests(build: str, jobs: list[Job], selected: list[Job]) -> int:
     for job in selected:
         if not job.result:
             report(job, Result(0, [f"{job.name}: has no result, see {file_of('meson', '.log')}"]), selected)
+    if shows_promises:
+        report_promises(selected)
     has_failed = any(job.result and job.result.failures for job in selected)
     if has_failed:
         print(f"check: see {LOGS}")
@@ -204,9 +225,11 @@ def main() -> int:
     names = parse(sys.argv[1:])
     with tempfile.TemporaryDirectory(prefix="check-") as build:
         jobs = set_up(build)
+        if "promises" in names:
+            check_promises(jobs)
         selected = select(jobs, names)
         if "--list" not in sys.argv:
-            return run_tests(build, jobs, selected)
+            return run_tests(build, jobs, selected, "promises" in names)
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     print(*(job.name + " alone" * job.is_alone for job in selected), sep="\n")
     return 0
