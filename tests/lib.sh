@@ -11,10 +11,13 @@
 # Results
 #   pass NAME, fail NAME WHY...
 #   check NAME CMD...              PASS when CMD succeeds; else FAIL with the last line of its output
-#   check_not NAME CMD...          PASS when CMD exits with 1, 3 (denied, inactive), 124 (timeout) or 255 (the agent got no answer); not
-#                                  when it is missing, crashes or reports an error with 2. Safety checks use the next two instead
-#   check_fails NAME STATUS REGEX CMD...   CMD exits with STATUS ("1", "1|255"), and a line of its output matches
-#   check_refused NAME HOST REGEX CMD...   the agent CMD exits with 1, and HOST writes an audit record whose reason matches
+#   check_not NAME CMD...          PASS when the predicate CMD exits with 1. A request needs one of the next checks instead, since the
+#                                  agent also exits with 1 if it cannot log in
+#   check_fails NAME STATUS REGEX CMD...   CMD exits with STATUS ("1", "1|4"), and a line of its output matches
+#   check_refused NAME HOST CAUSE CMD...   the agent CMD exits with 1, and HOST records that FENCE_CAUSE meanwhile. Where cases share
+#                                  an ID, CAUSE is "ID: REGEX", and the reason must match too
+#   check_denied NAME HOST CAUSE CMD...    the same for the exit status 3
+#   check_refused_or_late NAME HOST CAUSE CMD...   the same as check_refused, or the agent says that its timeout has passed
 #   not CMD...                     succeeds when CMD exits with 1. Unlike `!`, it fails when CMD could not answer
 #   prints_nothing CMD...          succeeds when CMD does, without output
 #   output_lacks REGEX CMD...      succeeds when CMD does, with output, and no line matches
@@ -24,6 +27,7 @@
 #   die WHY...                     reports a fatal FAIL, cleans up and exits
 #   finish                         ends the script: 0 when something passed and nothing failed
 #   wait_until SECONDS CMD...      0 as soon as CMD succeeds, 1 after that time. CMD is tried 20 times a second
+#   never SECONDS CMD...           0 if CMD has not succeeded within that time, and then exits with 1
 #   at_exit CMD...                 CMD is run when the script ends, the last one first
 #
 # Environment
@@ -80,6 +84,7 @@
 #   slow_hook_up HOST              installs a libvirt hook of the site. After slow_hook_set HOST SECONDS|fail, it delays or fails each
 #                                  start; slow_hook_has_begun HOST DOMAIN succeeds once it has been called since
 #   started_as HOST NAME REASON    it runs, and was "booted" or "restored"
+#   holds_nothing HOST             succeeds when no start is pending there
 #
 # Audit
 #   audit HOST [FIELD=VALUE...]    the records that match, oldest first, one JSON object a line
@@ -121,7 +126,7 @@ check() {
 }
 
 check_not() {
-        check_fails "$1" '1|3|124|255' '' "${@:2}"
+        check_fails "$1" 1 '' "${@:2}"
 }
 
 check_fails() {
@@ -136,14 +141,28 @@ check_fails() {
 }
 
 check_refused() {
-        check_fails "$1" 1 "^reason: .*($3)" with_reasons "$2" "${@:4}"
+        check_fails "$1" 1 "$(cause_pattern "$3")" with_causes "$2" "${@:4}"
 }
 
-# Runs CMD and prints the reasons that HOST records for it, except for the list request that the agent sends after a failure.
-with_reasons() { # HOST CMD...
+check_denied() {
+        check_fails "$1" 3 "$(cause_pattern "$3")" with_causes "$2" "${@:4}"
+}
+
+check_refused_or_late() {
+        check_fails "$1" '1|255' "$(cause_pattern "$3")|(reply|host) in time" with_causes "$2" "${@:4}"
+}
+
+cause_pattern() { # CAUSE
+        local id reason
+        IFS=: read -r id reason <<<"$1"
+        echo "^cause ($id): ${reason:+.*(${reason# })}"
+}
+
+# Runs CMD and prints the failures that HOST records for it, except for the list request that the agent sends after one.
+with_causes() { # HOST CMD...
         local since=$EPOCHREALTIME rc=0
         "${@:2}" || rc=$?
-        audit "$1" --since "@$since" -o cat --output-fields=FENCE_REASON FENCE_ACTION={off,on,reboot,status} | sed 's/^/reason: /'
+        audit "$1" --since "@$since" | jq -r 'select(.FENCE_CAUSE and .FENCE_ACTION != "list") | "cause \(.FENCE_CAUSE): \(.FENCE_REASON)"'
         return $rc
 }
 
@@ -214,6 +233,10 @@ wait_until() {
                 ((${EPOCHREALTIME/./} < end)) || return 1
                 (read -rt 0.05 <> <(:)) || : # in a subshell, since <(:) would replace the caller's $!
         done
+}
+
+never() {
+        not wait_until "$@" && not "${@:2}"
 }
 
 at_exit() {
@@ -502,6 +525,10 @@ slow_kills() {
 
 started_as() { # HOST DOMAIN REASON
         host "$1" virsh -q domstate --reason "$2" | grep -Fx "running ($3)"
+}
+
+holds_nothing() {
+        prints_nothing host "$1" ls /run/fence-virt-hook/held
 }
 
 status_is() {

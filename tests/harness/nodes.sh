@@ -293,10 +293,8 @@ type_cure() {
 }
 
 check_disputed() {
-        local before since=$EPOCHREALTIME
+        local before
         before=$(qemu_pids "${node_hosts[@]}")
-        check_fails "$1" 1 '' "${@:3}"
-        check_match "$1: the record has the cause" '^(disputed|wrong-node)$' \
-                "$(audit "$2" --since "@$since" -o cat --output-fields=FENCE_CAUSE FENCE_ACTION={off,on,reboot,status})"
+        check_refused "$1" "$2" 'disputed|wrong-node' "${@:3}"
         check_equal "$1: no domain is killed or started" "$before" "$(qemu_pids "${node_hosts[@]}")"
 }

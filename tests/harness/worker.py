@@ -16,7 +16,6 @@ JOB = struct.Struct('=IIQQQQ256s37s3x' '16s16sQQII64s37s256s16s64s3x700x4x')
 GRANT = struct.Struct('=QII')
 EVENT = struct.Struct('=IIQII256sI256s37s128s3x40s4x')
 Event = collections.namedtuple('Event', 'kind job id result n_records message power name uuid labels report')
-ACT_REPORT, RESOLVE_REPORT = struct.Struct('=8x32s'), struct.Struct('=12x?27x')   # the proof; is_executing
 RECORD = struct.Struct('=256s37s128sB67x')
 RESULTS = ('failed', 'unreachable', 'ok', 'not-found', 'ambiguous', 'found', 'off-proven', 'already-off', 'already-fenced', 'on',
            'already-on', 'rebooted', 'off-start-failed', 'cancelled')

@@ -80,6 +80,6 @@ status_of() {
 
 check_no_success() {
         status_of "$2"
-        check_match "$1" '^(1|255)$' "$status"
+        check_match "$1: it fails or times out" '^(1|255)$' "$status"
         check "$1: control: the guest runs" writes "$3"
 }

@@ -8,7 +8,7 @@
 #   debian_up HOST                 Debian's fence_virtd instead, by tcp, multicast and serial port: one for each, debian@TRANSPORT.service
 #   debian_start HOST NAME...      one for each /etc/debian-NAME.conf: debian@NAME.service
 #   ask HOST ACTION NAME [OPTION...]   prints the exit status of our agent, run on HOST against HOST
-#   check_ask_refused CHECK REGEX HOST ACTION NAME [OPTION...]   that request fails, and HOST records a reason that matches
+#   check_ask_refused CHECK CAUSE HOST ACTION NAME [OPTION...]   check_refused for that request
 #   pacemaker_agent_up HOST        installs "as-pacemaker ACTION NODE [PARAMETER...]", which calls our agent there as Pacemaker does
 #   reason HOST NAME               FENCE_REASON of HOST's newest record about NAME
 #
