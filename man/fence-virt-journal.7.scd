@@ -104,7 +104,7 @@ _off-proven_, _on_, _rebooted_, _off-start-failed_
 	Success; with the last, the domain is off but was not restarted. A _reboot_ that is answered before its start has
 	_off-proven_, and a second record with the same ID when the start has ended. That is the normal case for Pacemaker's device with
 	_node\_names=1_, and otherwise follows a slow start. The guest's own host writes the second record, and so does a host that has forwarded the request,
-	unless either runs 0.8.0 or they have lost each other. A held restart, see *fenced-gate*(8), has no record of its own.
+	unless they have lost each other. A held restart, see *fenced-gate*(8), has no record of its own.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.

@@ -401,7 +401,7 @@ If no witness objects, a fence proceeds, so the witnesses do not replace a real 
 - a MAC address that libvirt does not know, as that of a bridge inside the guest, or of a ninth interface. The agent still reports that the node is alive;
 - a clone that is no member, or is on an unknown host, if it has a new MAC address, and drops pings or has not joined the cluster;
 - a copy that runs while the old domain runs too;
-- with the distribution's agent, or a host of release 0.8.0: anything that the bridge does not see;
+- with the distribution's agent: anything that the bridge does not see;
 - on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host or with a new MAC address;
 - a map that names a stopped domain for a node that has no pair in _Nodes=_.
 

@@ -57,7 +57,7 @@ A log message about a _local protocol version_ means that programs from two rele
 _restart-units_, or repeat an installation that was interrupted.
 
 A message about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
-and the status names the other host. Hosts upgrade one by one from 0.8.0. If the other host is older, follow the steps for an older site in
+and the status names the other host. Hosts upgrade one by one from 0.9.0. If the other host is older, follow the steps for an older site in
 _NEWS_. Otherwise upgrade this host.
 
 # REPLAY PROTECTION
