@@ -555,3 +555,17 @@ audit_field() {
 import json, sys
 print(json.load(sys.stdin).get(sys.argv[1], ""))' "$field"
 }
+
+has_result() { # TARGET RESULT; on the host h
+        [ -n "$(audit h "FENCE_TARGET=$1" "FENCE_RESULT=$2")" ]
+}
+
+stage() { # HOST ARGUMENT...; of harness/stage.py
+        host "$1" python3 "$top/tests/harness/stage.py" "${@:2}" >"$scratch/stage" 2>&1 || die "$1: $2: $(tail -n 1 "$scratch/stage")"
+}
+
+is_active() { # UNIT; on the host h1
+        host h1 systemctl is-active --quiet "$1"
+}
+
+ctl() { host h1 fence-virtctl "$@"; } # the libraries for several hosts replace it

@@ -85,3 +85,7 @@ waits_for() { # HOST DOMAIN REGEX
 holds_nothing() { # HOST
         host "$1" fence-virtctl gate --json | jq -e '.held_starts == []'
 }
+
+json() { # SCHEMA FILTER ARGUMENT...
+        ctl "${@:3}" --json | tee -a "$scratch/json/$1" | jq -c "$2"
+}

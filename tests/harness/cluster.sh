@@ -11,6 +11,7 @@
 #   power_device_up HOST...        the same device, for a caller that serves /run/power-request itself
 #   null_device_up HOST...         a device that reports success and does nothing
 #   device_is HOST ID STATE        the fence device has this state on HOST: "Started", "Stopped"...
+#   three_hosts_up MEMBER...       boots h1 to h3 with libvirt, corosync and that group; serve_node connects them, and lets the client "node" ask h1
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 corosync_conf() { # HOST...
@@ -113,4 +114,24 @@ online() { # HOST NUMBER
 
 device_is() {
         host "$1" crm_mon -1 | grep -E "\* $2\s+\(stonith:fence_(virt|xvm)\):\s+$3"
+}
+
+three_hosts_up() {
+        local h
+        for h in h1 h2 h3; do
+                host_up $h
+                libvirt_up $h
+                printf '[Group]\nMembers=%s\nSources=key:default\n' "$*" | put $h /etc/fence-virt/groups.d/web.conf
+        done
+        corosync_up h1 h2 h3
+}
+
+serve_node() {
+        local h
+        for h in h1 h2 h3; do
+                host $h systemctl start fence-virt-cluster.socket
+        done
+        host h1 systemctl start fence-virt-listen@tcp.socket
+        bare_up node
+        give_key h1 node
 }

@@ -4,8 +4,8 @@
 # off request, and applies the cure of "fence-virtctl doctor". A script's first argument is a regular expression that selects rows.
 #
 # The script sets $site (the host that is examined) and $victim, and defines:
-#   real_off                       a guest asks for the victim to be powered off
-#   victim_state                   prints "off", or something that identifies the running instance
+#   real_off                       a guest asks for the victim to be powered off [over TCP]
+#   victim_state                   prints "off", or something that identifies the running instance [its QEMU on $site]
 #   restore                        restores the healthy set-up, and starts the victim
 # and, for the last two kinds of rows:
 #   real_reboot                    a guest asks for the victim to be rebooted
@@ -96,6 +96,9 @@ victim_is_fenceable() {
         holds status 'any(.groups[].members[]; .name == $name and .fenceable)' --arg name "$victim"
 }
 
+real_off() { ask_by_tcp 10; }
+victim_state() { qemu_state "$site"; }
+
 off_works() {
         real_off && [ "$(victim_state)" = off ]
 }
@@ -168,7 +171,7 @@ broken() {
         diagnose "$1" "$2" "$3" || return 0
         check "$1: doctor fails" holds doctor '.ok == false'
         check "$1: status says not ready" verdict_is 1
-        check "$1: off fails" off_fails
+        check "$1: off fails or times out" off_fails
         repair "$1" "$2" "${4:-}"
         check "$1: then off works" off_works
 }
@@ -198,7 +201,7 @@ latent() {
 
 unseen() {
         diagnose "$1" "$2" "$3" || return 0
-        check "$1: off fails" off_fails
+        check "$1: off fails or times out" off_fails
         repair "$1" "$2" "${4:-}"
         check "$1: then off works" off_works
 }
@@ -244,7 +247,7 @@ stays_unfenced() {
         diagnose "$1" "$2" "$3" || return 0
         announces "$1" "$2" 'a stopped guest could not be fenced'
         stop_victim >&2
-        check "$1: off fails once it has stopped" off_fails
+        check "$1: off fails or times out once it has stopped" off_fails
         # A cure may need a running victim. But one with an outdated image starts only after the cure.
         start_victim >"$scratch/change" 2>&1
         repair "$1" "$2" "${4:-}"

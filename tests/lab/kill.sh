@@ -13,6 +13,9 @@ ask() {
         host h1 fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o "$1" ${2:+-n "$2"} ${3:+-t "$3"}
 }
 
+status() { host h1 fence-virtctl status || [ $? = 1 ]; }
+was_dropped() { status | grep "restart of $1 was dropped"; }
+
 serve() {
         printf '[Group]\nMembers=%s\nSources=key:default\n' "$*" | put h1 /etc/fence-virt/groups.d/web.conf
         printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 | put h1 /etc/fence-virt/fence-virt.conf

@@ -158,3 +158,7 @@ lives() {
 dead() {
         not lives "$1"
 }
+
+leaves() { # HOST NAME: the status file shows an outgoing migration copying memory
+        grep -q "phase='perform3'" "$(root_of "$1")/run/libvirt/qemu/$2.xml"
+}

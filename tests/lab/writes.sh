@@ -257,3 +257,8 @@ round() {
         fence_rows
         judge_rows
 }
+
+both_rows() { # [FIELD=VALUE...]; a cut connection is expected to be fenced, unless a field says otherwise
+        row nbd expect=success "$@"
+        row loop io=io_uring "$@"
+}

@@ -25,7 +25,6 @@
 #define GATE_DECLARATION "declaration"
 /* A host that has no declaration yet may have this file, with the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
 #define GATE_FENCEABLE "fenceable"
-/* In EXEC_RUN_DIR: an inventory without hosts, which the executor imports. */
 
 /* The hook keeps an empty file in GATE_STARTING_DIR for each UUID that it has admitted, and that may have no QEMU process yet. */
 

@@ -62,3 +62,13 @@ static inline void golden_expect_paths(const char *name, const InstalledPath *pa
                         p->dir != DIR_NONE && p->name ? "/" : "", p->name ?: "");
         golden_expect_text(name, text);
 }
+
+static inline void set_up_exec_state(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+}
+
+static inline void set_up_exec_run(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_RUN, ".");
+}

@@ -8,12 +8,7 @@
 #include "identity/replay.h"
 #include "peers/inventory-file.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_EXEC_STATE, ".");
-}
-
-TestSuite(state, .init = set_up, .fini = scratch_tear_down);
+TestSuite(state, .init = set_up_exec_state, .fini = scratch_tear_down);
 
 Test(state, packets_in_the_replay_file_stay_refused) {
         _cleanup_(replay_freep) Replay *r = NULL;

@@ -6,12 +6,7 @@
 
 #include "gate/maintenance.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_EXEC_STATE, ".");
-}
-
-TestSuite(maintenance, .init = set_up, .fini = scratch_tear_down);
+TestSuite(maintenance, .init = set_up_exec_state, .fini = scratch_tear_down);
 
 Test(maintenance, its_record_keeps_the_stage_the_time_and_the_user) {
         static const struct {

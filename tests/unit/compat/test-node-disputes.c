@@ -16,12 +16,7 @@ static const struct {
         const char *node;
 } samples[] = { { 2, "node1" }, { 2, "NODE2" }, { UINT32_MAX, "web3" } };
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_EXEC_RUN, ".");
-}
-
-TestSuite(disputes, .init = set_up, .fini = scratch_tear_down);
+TestSuite(disputes, .init = set_up_exec_run, .fini = scratch_tear_down);
 
 static Policy *parse_group(const char *text) {
         Policy *policy = NULL;

@@ -14,12 +14,7 @@ static const Requester second_user = { .transport = "multicast",
         .key = "db",
         .unknown = "Größe" };
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_EXEC_RUN, ".");
-}
-
-TestSuite(node_users, .init = set_up, .fini = scratch_tear_down);
+TestSuite(node_users, .init = set_up_exec_run, .fini = scratch_tear_down);
 
 static void expect_requester(const Requester *r, const Requester *want) {
         cr_expect_str_eq(r->transport, want->transport);

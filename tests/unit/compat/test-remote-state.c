@@ -6,12 +6,7 @@
 
 #include "worker/remote-operation.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_DELEGATE, ".");
-}
-
-TestSuite(state, .init = set_up, .fini = scratch_tear_down);
+TestSuite(state, .init = scratch_set_up_delegate, .fini = scratch_tear_down);
 
 typedef struct Calls {
         unsigned n_stops, n_starts, n_records;

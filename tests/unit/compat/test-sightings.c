@@ -6,12 +6,7 @@
 
 #include "request/sightings-store.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_EXEC_STATE, ".");
-}
-
-TestSuite(sightings, .init = set_up, .fini = scratch_tear_down);
+TestSuite(sightings, .init = set_up_exec_state, .fini = scratch_tear_down);
 
 Test(sightings, each_kind_keeps_its_fields) {
         _cleanup_(sightings_done) Sightings all = {};

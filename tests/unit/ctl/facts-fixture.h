@@ -281,3 +281,9 @@ static inline void expect_problem(ProblemKey key, Effect effect, const char *wor
 
 /* An array of facts with one element. */
 #define ONE(array, n, ...) ((array) = &(__VA_ARGS__), (n) = 1)
+
+static inline void stop(MemberFacts *member) {
+        member->answer.state = MEMBER_OFF;
+        member->domain.live = (DefinitionFacts){};
+        member->domain.link = LINK_UNKNOWN;
+}

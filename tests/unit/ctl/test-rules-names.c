@@ -13,12 +13,6 @@ static void set_up(void) {
         write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
 }
 
-static void stop(MemberFacts *member) {
-        member->answer.state = MEMBER_OFF;
-        member->domain.live = (DefinitionFacts){};
-        member->domain.link = LINK_UNKNOWN;
-}
-
 /* However many nodes are wrong, there is one failure to cure. */
 static void expect_commands(const char *wanted) {
         _cleanup_(health_clear) Health h = judge();

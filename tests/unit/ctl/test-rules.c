@@ -23,12 +23,6 @@ static void refuse_after_crash(MemberFacts *member, MemberCause cause) {
         member->answer.cause = cause;
 }
 
-static void stop(MemberFacts *member) {
-        member->answer.state = MEMBER_OFF;
-        member->domain.live = (DefinitionFacts){};
-        member->domain.link = LINK_UNKNOWN;
-}
-
 /* It runs without a job, and its log shows its start. */
 static DomainFiles *read_files(MemberFacts *member) {
         member->domain.files = (DomainFiles){ PRESENCE_YES,

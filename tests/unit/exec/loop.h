@@ -4,6 +4,7 @@
 /* Runs an event loop in tests until a condition holds, with a timeout that only a hang reaches. */
 
 #include <criterion/criterion.h>
+#include <dirent.h>
 #include <signal.h>
 #include <systemd/sd-event.h>
 #include <time.h>
@@ -20,6 +21,16 @@ static inline sd_event *loop_new(void) {
         cr_assert_eq(sigprocmask(SIG_BLOCK, &mask, NULL), 0);
         cr_assert_geq(sd_event_new(&e), 0);
         return e;
+}
+
+static inline size_t n_open(void) {
+        size_t n = 0;
+        DIR *d = opendir("/proc/self/fd");
+
+        while (readdir(d))
+                n++;
+        closedir(d);
+        return n;
 }
 
 #define LOOP_LIMIT_USEC (30 * USEC_PER_SEC)

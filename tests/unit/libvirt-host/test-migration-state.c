@@ -2,7 +2,6 @@
 
 #include <criterion/criterion.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,7 +10,7 @@
 
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
-#include "state-tree.h"
+#include "scratch.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 
@@ -58,12 +57,8 @@ static void set_up(void) {
         update_report();
 }
 
-static int remove_one(const char *path, const struct stat *st, int type, struct FTW *ftw) {
-        return remove(path);
-}
-
 static void tear_down(void) {
-        cr_expect_eq(nftw(directory, remove_one, 8, FTW_DEPTH | FTW_PHYS), 0);
+        scratch_remove(directory);
 }
 
 TestSuite(migration_state, .init = set_up, .fini = tear_down);

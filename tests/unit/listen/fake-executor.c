@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "fake-executor.h"
+#include "accept.h"
 #include "basic/names.h"
 #include "ipc/callback-protocol.h"
 #include "vectors.h"
@@ -440,4 +441,23 @@ size_t guest_read_all(int fd) {
                 total += (size_t) n;
         cr_assert_eq(n, 0, "%s", strerror(errno));
         return total;
+}
+
+void listener_serve(ListenerOptions *o) {
+        sd_event *event = NULL;
+        Listener *l = NULL;
+        int r;
+
+        (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (sd_event_new(&event) < 0 || listener_new(event, o, &l) < 0 || accept_start(l) < 0)
+                _exit(99);
+        r = sd_event_loop(event);
+        listener_free(l);
+        sd_event_unref(event);
+        _exit(r);
+}
+
+void fence_by_channel(int fd) {
+        guest_send(fd, vector_frames[0].frame, WIRE_SERIAL_SIZE);
+        guest_expect(fd, vector_frames[0].reply, vector_frames[0].reply_size);
 }

@@ -21,6 +21,7 @@
  * FAKE_WRONG. Every call is an event, in order. Sessions are numbered from 1 on each connection. */
 
 #include "basic/base.h"
+#include "listener.h"
 #include "protocol/wire.h"
 
 #include <netinet/in.h>
@@ -75,3 +76,6 @@ void guest_expect(int fd, const void *bytes, size_t n);
 void guest_expect_end(int fd);
 /* Reads until end of file. Returns the number of bytes. */
 size_t guest_read_all(int fd);
+/* In a child: runs a listener, and exits with the result of its loop. */
+void listener_serve(ListenerOptions *o);
+void fence_by_channel(int fd);

@@ -2,20 +2,6 @@
 
 #include "listener-fixture.h"
 
-static void serve(ListenerOptions *o) {
-        sd_event *event = NULL;
-        Listener *l = NULL;
-        int r;
-
-        (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (sd_event_new(&event) < 0 || listener_new(event, o, &l) < 0 || accept_start(l) < 0)
-                _exit(99);
-        r = sd_event_loop(event);
-        listener_free(l);
-        sd_event_unref(event);
-        _exit(r);
-}
-
 void setup_with(Fixture *f, ListenerOptions *o, rlim_t nofile) {
         socklen_t length = sizeof(f->address);
         char path[100];
@@ -43,7 +29,7 @@ void setup_with(Fixture *f, ListenerOptions *o, rlim_t nofile) {
 
                 if (nofile > 0 && setrlimit(RLIMIT_NOFILE, &limit) < 0)
                         _exit(98);
-                serve(o);
+                listener_serve(o);
         }
         close(fd);
 }

@@ -27,20 +27,6 @@ typedef struct Fixture {
         pid_t listener;
 } Fixture;
 
-static void serve(ListenerOptions *o) {
-        sd_event *event = NULL;
-        Listener *l = NULL;
-        int r;
-
-        (void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (sd_event_new(&event) < 0 || listener_new(event, o, &l) < 0 || accept_start(l) < 0)
-                _exit(99);
-        r = sd_event_loop(event);
-        listener_free(l);
-        sd_event_unref(event);
-        _exit(r);
-}
-
 static void setup_with(Fixture *f, ListenerOptions *o) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
         char exec_path[100];
@@ -62,7 +48,7 @@ static void setup_with(Fixture *f, ListenerOptions *o) {
         f->listener = fork();
         cr_assert(f->listener >= 0);
         if (f->listener == 0)
-                serve(o);
+                listener_serve(o);
         close(fd);
 }
 

@@ -89,11 +89,6 @@ static int accept_channel(int listener) {
         return fd;
 }
 
-static void exchange(int fd) {
-        guest_send(fd, vector_frames[0].frame, WIRE_SERIAL_SIZE);
-        guest_expect(fd, vector_frames[0].reply, vector_frames[0].reply_size);
-}
-
 Test(dial, reconnects_until_the_socket_is_removed) {
         Fixture f;
         int fd, status;
@@ -101,14 +96,14 @@ Test(dial, reconnects_until_the_socket_is_removed) {
         setup(&f);
         for (int i = 0; i < 3; i++) {
                 fd = accept_channel(f.qemu); /* the same QEMU, after another client has left */
-                exchange(fd);
+                fence_by_channel(fd);
                 close(fd);
         }
         fd = accept_channel(f.qemu);
         close(f.qemu);
         f.qemu = -1;
         cr_assert_eq(unlink(f.path), 0);
-        exchange(fd);
+        fence_by_channel(fd);
         close(fd);
         cr_assert_eq(waitpid(f.listener, &status, 0), f.listener);
         f.listener = 0;
@@ -128,7 +123,7 @@ Test(dial, reconnects_after_a_refusal) {
         guest_expect_end(fd);
         close(fd);
         fd = accept_channel(f.qemu);
-        exchange(fd);
+        fence_by_channel(fd);
         teardown(&f);
 }
 

@@ -134,11 +134,6 @@ static int local_listener(const char *path) {
         return fd;
 }
 
-static void fence_by_channel(int fd) {
-        guest_send(fd, vector_frames[0].frame, WIRE_SERIAL_SIZE);
-        guest_expect(fd, vector_frames[0].reply, vector_frames[0].reply_size);
-}
-
 Test(program, serves_channels_and_exits_when_none_is_left) {
         char *const argv[] = { (char *) "fenced-listen", (char *) "--transport=serial", (char *) "--idle=1",
                 NULL };

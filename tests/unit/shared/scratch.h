@@ -80,3 +80,8 @@ static inline void scratch_relocate(StateDir dir, const char *name) {
 static inline void scratch_tear_down(void) {
         scratch_remove(scratch);
 }
+
+static inline void scratch_set_up_delegate(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_DELEGATE, ".");
+}

@@ -6,12 +6,7 @@
 #include "scratch.h"
 #include "worker/remote-operation.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_DELEGATE, ".");
-}
-
-TestSuite(fence_record, .init = set_up, .fini = scratch_tear_down);
+TestSuite(fence_record, .init = scratch_set_up_delegate, .fini = scratch_tear_down);
 
 static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
         return (FenceRequest){ .id = { 7 },

@@ -8,12 +8,7 @@
 #include "scratch.h"
 #include "worker/remote-operation.h"
 
-static void set_up(void) {
-        scratch_set_up();
-        scratch_relocate(DIR_DELEGATE, ".");
-}
-
-TestSuite(remote_operation, .init = set_up, .fini = scratch_tear_down);
+TestSuite(remote_operation, .init = scratch_set_up_delegate, .fini = scratch_tear_down);
 
 typedef enum Death { NEVER = 0, BEFORE_GRANT, BEFORE_STOP, AFTER_STOP, BEFORE_START, AFTER_START } Death;
 

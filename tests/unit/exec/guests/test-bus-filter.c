@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include <criterion/criterion.h>
-#include <dirent.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -105,16 +104,6 @@ static size_t arrived(Fixture *f, uint8_t *buffer, size_t size) {
                         close(fds[--k]);
         }
         return n < 0 ? 0 : (size_t) n;
-}
-
-static size_t n_open(void) {
-        size_t n = 0;
-        DIR *d = opendir("/proc/self/fd");
-
-        while (readdir(d))
-                n++;
-        closedir(d);
-        return n;
 }
 
 static const char auth[] = "\0AUTH EXTERNAL\r\nDATA\r\nNEGOTIATE_UNIX_FD\r\nBEGIN\r\n";

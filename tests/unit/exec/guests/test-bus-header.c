@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include <dirent.h>
 #include <string.h>
 
 #include "bus-fixture.h"
@@ -11,16 +10,6 @@ typedef struct Message {
         uint8_t bytes[1024];
         size_t size, n_fds;
 } Message;
-
-static size_t n_open(void) {
-        size_t n = 0;
-        DIR *d = opendir("/proc/self/fd");
-
-        while (readdir(d))
-                n++;
-        closedir(d);
-        return n;
-}
 
 /* Records this call of a listener. */
 static Message record(const char *member) {

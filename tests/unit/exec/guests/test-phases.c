@@ -2,8 +2,6 @@
 
 /* A compromised listener makes every call in every phase of a session. */
 
-#include <dirent.h>
-
 #include "basic/log.h"
 #include "bus-fixture.h"
 
@@ -32,16 +30,6 @@ static bool is_expected(Moment m, What w) {
 /* The listener may not know yet that a session is over, so calls for it fail but are tolerated. */
 static bool is_known(Moment m, Guest g) {
         return m < MOMENT_COMMITTED || (m < MOMENT_DETACHED && g == GUEST_OPEN);
-}
-
-static size_t n_open(void) {
-        size_t n = 0;
-        DIR *d = opendir("/proc/self/fd");
-
-        while (readdir(d))
-                n++;
-        closedir(d);
-        return n;
 }
 
 typedef struct Scenario {

@@ -7,10 +7,10 @@
 #include "peers/peer-backend.h"
 #include "qemu/hook-state.h"
 #include "request/dispatcher.h"
+#include "scratch.h"
 #include "virtual-clock.h"
 
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
@@ -334,15 +334,11 @@ void fixture_start(ClusterFixture *t) {
         settle(t);
 }
 
-static int remove_file(const char *path, const struct stat *st, int type, struct FTW *ftw) {
-        return remove(path);
-}
-
 void fixture_stop(ClusterFixture *t) {
         for (size_t i = 0; i < HOSTS; i++)
                 if (t->members[i].hosts)
                         stop_host(&t->members[i]);
-        cr_expect_eq(nftw(t->directory, remove_file, 4, FTW_DEPTH | FTW_PHYS), 0);
+        scratch_remove(t->directory);
         free(t->queue);
         sd_event_unref(t->event);
 }
