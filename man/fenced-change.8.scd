@@ -98,6 +98,7 @@ In these cases the live definition cannot be used. A persistent domain then boot
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists.
 - libvirt does not return the definition by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
+  A transient domain then restarts from the definition in libvirt's status file.
 - The host boots while the restart is held, since the live definition is kept in _/run_.
 
 A persistent domain also boots from its stored definition if that changes during the kill or while the restart is held, as by

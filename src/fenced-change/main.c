@@ -73,7 +73,7 @@ static uint64_t budget_end(const ChangeRequest *request) {
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         ChangeKind kind = (ChangeKind) request->kind;
         const ChangeContext context = { true, budget_end(request),
-                { record_disks, request->reports_exit ? report_exit : NULL } };
+                { record_disks, request->reports_exit ? report_exit : NULL }, keep_definition_from_status };
 
         trace_log(request->trace, "Waiting for %s to %s the domain %s.",
                 is_signal(kind) ? "the kernel" : "libvirt", change_describe(kind), request->uuid);

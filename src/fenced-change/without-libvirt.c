@@ -459,6 +459,12 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
         return 0;
 }
 
+void keep_definition_from_status(const char *uuid) {
+        _cleanup_(walk_done) Walk walk = { uuid, keep_live_definition };
+
+        (void) domain_files_each(LIBVIRT_STATUS_DIR, on_status, &walk);
+}
+
 ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler) {
         _cleanup_(walk_done) Walk walk = { uuid, for_reboot ? keep_live_definition : keep_nothing };
         const char *why = "libvirt has no status file for it";

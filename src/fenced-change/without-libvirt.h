@@ -11,5 +11,8 @@
 /* CHANGE_LOCATE_DISKS. On success, *ret_fd is the file with the Locations. */
 [[nodiscard]] ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd);
 
+/* For a reboot. Logs a failure. */
+void keep_definition_from_status(const char *uuid);
+
 /* CHANGE_SIGNAL and CHANGE_SIGNAL_FOR_REBOOT. */
 [[nodiscard]] ChangeReply signal_domain(const char *uuid, bool for_reboot, DestroyHandler handler);

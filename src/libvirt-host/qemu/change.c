@@ -177,6 +177,9 @@ static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, con
         uint64_t asked_usec = clock_usec(CLOCK_REALTIME_COARSE); /* the clock of file times */
         _cleanup_(timed_call_freep) TimedCall *query = query_definition(domain);
         int r = keep_definition(timed_call_wait(query, context->budget_end_usec), persistent, uuid);
+        /* The destroy may remove the only definition of a transient domain before libvirt answers. */
+        if (r < 0 && !persistent && context->keep_from_status)
+                context->keep_from_status(uuid);
         ChangeReply reply = destroy_domain(domain, uuid, context);
         if (r == -ETIME)
                 r = keep_definition(timed_call_wait(query, 0), persistent, uuid);
@@ -188,8 +191,8 @@ static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, con
                 definition_forget(uuid);
         } else if (r < 0)
                 log_warning_errno(r,
-                        "Cannot save the live definition of domain %s: %m. Unless it was saved before, it will %s.",
-                        uuid, persistent ? "restart from its stored one" : "stay off after the reboot");
+                        "Cannot get the live definition of domain %s: %m. Unless it was saved before, it will restart from its %s.",
+                        uuid, persistent ? "stored one" : "status file");
         return reply;
 }
 

@@ -26,6 +26,7 @@ typedef struct ChangeContext {
         bool has_definitions;
         uint64_t budget_end_usec; /* see KILL_BUDGET_USEC (CLOCK_MONOTONIC) */
         DestroyHandler handler;
+        void (*keep_from_status)(const char *uuid); /* saves the live definition without libvirt, or NULL */
 } ChangeContext;
 
 [[nodiscard]] ChangeReply change_domain(
