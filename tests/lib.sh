@@ -249,6 +249,9 @@ clean_up() {
         for ((i = ${#at_exit[@]} - 1; i >= 0; i--)); do
                 eval "${at_exit[i]}" || :
         done
+        [ $n_failed = 0 ] || for i in $(lab list | cut -d ' ' -f 1); do # what a rare failure has left
+                timeout 10 "$top/tools/lab" exec "$i" journalctl -q -n 200 -o short-precise -u 'fence-virt*' -u libvirtd >&2
+        done
         [ -z "$hosts_used" ] || lab down-all --force
         rm -rf "$scratch"
         exit $rc
@@ -569,3 +572,8 @@ is_active() { # UNIT; on the host h1
 }
 
 ctl() { host h1 fence-virtctl "$@"; } # the libraries for several hosts replace it
+
+status_of() { # DOMAIN: the exit status of the script's "ask"
+        ask status "$1" >/dev/null 2>&1
+        echo $?
+}

@@ -6,10 +6,6 @@
 #include "basic/text-file.h"
 #include "world.h"
 
-static Host *any_host(World *w) {
-        return &w->hosts[random_below(w->events, w->n_hosts)];
-}
-
 /* --- groups --- */
 
 static void write_words(FILE *f, const char *keyword, const Domain *d, unsigned words) {

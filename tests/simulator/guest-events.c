@@ -142,10 +142,6 @@ static void on_copied(void *userdata, void *data) {
         later(w, random_percent(w->events, 50) ? MSEC : 50 * MSEC, on_finished, d, m->number);
 }
 
-static Host *any_host(World *w) {
-        return &w->hosts[random_below(w->events, w->n_hosts)];
-}
-
 static void migrate(World *w, Domain *d, Instance *c) {
         Host *to = any_host(w);
 

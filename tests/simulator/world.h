@@ -361,3 +361,7 @@ void request_reboot(World *w, Host *h, Domain *d);
 void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec);
 SimRequest *requests_new(void);
 void requests_end(World *w);
+
+static inline Host *any_host(World *w) {
+        return &w->hosts[random_below(w->events, w->n_hosts)];
+}
