@@ -191,17 +191,17 @@ Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
 /* The progress of a kill, and what is known of the target. */
 static const struct {
         const char *name;
-        IntentPhase phase;
         KillProgress progress;
+        IntentPhase phase;
         bool was_transient;
         Presence has_local_disks;
 } additions[] = {
-        { "kill-ordered", INTENT_KILL, { KILL_ORDERED, DOUBT_NONE, ORIGIN_UNKNOWN } },
-        { "kill-quiet", INTENT_KILL, { KILL_QUIET, DOUBT_NONE, ORIGIN_BOOT }, true, PRESENCE_YES },
-        { "kill-undecided", INTENT_KILL, { KILL_ORDERED, DOUBT_UNDECIDED, ORIGIN_INCOMING } },
-        { "kill-split-brain", INTENT_KILL, { KILL_ORDERED, DOUBT_SPLIT_BRAIN, ORIGIN_BOOT } },
-        { "start-local", INTENT_START, .has_local_disks = PRESENCE_YES },
-        { "start-shared", INTENT_START, .was_transient = true, .has_local_disks = PRESENCE_NO },
+        { "kill-ordered", { KILL_ORDERED, DOUBT_NONE, ORIGIN_UNKNOWN }, INTENT_KILL },
+        { "kill-quiet", { KILL_QUIET, DOUBT_NONE, ORIGIN_BOOT }, INTENT_KILL, true, PRESENCE_YES },
+        { "kill-undecided", { KILL_ORDERED, DOUBT_UNDECIDED, ORIGIN_INCOMING }, INTENT_KILL },
+        { "kill-split-brain", { KILL_ORDERED, DOUBT_SPLIT_BRAIN, ORIGIN_BOOT }, INTENT_KILL },
+        { "start-local", .phase = INTENT_START, .has_local_disks = PRESENCE_YES },
+        { "start-shared", .phase = INTENT_START, .was_transient = true, .has_local_disks = PRESENCE_NO },
 };
 
 Test(intents, the_progress_and_the_target_keep_their_meaning) {
