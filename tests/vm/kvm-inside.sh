@@ -19,8 +19,10 @@ set_up() {
 }
 
 # --- guests ---
+# Under the emulated KVM, a guest that gets input on its console while it boots never comes up. The boot takes ten seconds of this host's clock,
+# which follows its instructions.
 linux_up() {
-        guest_start "$card$(channel shared)<vsock model='virtio'><cid auto='yes'/></vsock>" && retry 20 is_connected web1 &&
+        guest_start "$card$(channel shared)<vsock model='virtio'><cid auto='yes'/></vsock>" && sleep 15 && is_connected web1 &&
                 guest 'insmod /vsock.ko && dmesg | grep "Hypervisor detected: KVM"'
 }
 
