@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2009,SC2034
 # The guests of kvm.sh, inside its host. web1 runs Linux. The others run tests/harness/pulse.S, which keeps writing to the second sector of
 # the disk that /run/NAME.disk leads to. All have vhost-net.
 # shellcheck source=tests/vm/inside.sh

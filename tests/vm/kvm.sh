@@ -14,9 +14,10 @@ truncate -s 1M "$VM_SHARED_DISK"
 
 kvm() { vm ". /mnt/kvm-inside.sh; $1"; }
 
+logged() { "$@" | tee /dev/fd/8; }
+
 check_row() {
-        local command=$2
-        check "$1" eval 'kvm "$command" | tee /dev/fd/8' 8>&2
+        check "$1" logged kvm "$2" 8>&2
 }
 
 kvm_up() {
