@@ -131,8 +131,7 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
 
         (void) loop_wait(-1, NULL, 0); /* dispatches the events that have arrived */
         o->facts.events.has_stopped = false;
-        if (!is_quiet)
-                observer_explain_wait(o, CAUSE_NOT_EXITED);
+        observer_explain_wait(o, CAUSE_NOT_EXITED); /* the request may have little time left */
         const ChangeReply reply =
                 is_quiet ? libvirt_kill_quiet(o->libvirt, o->uuid, kind, now_monotonic() + QUIET_KILL_USEC)
                          : libvirt_change(o->libvirt, o->uuid, kind);
