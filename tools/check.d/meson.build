@@ -9,14 +9,14 @@ top = fs.parent(fs.parent(meson.project_source_root()))
 without_needs = 4
 preparation = 3
 alone = 2
-shared_and_long = 1
+early = 1
 shared = 0
 
 # groups   those of tools/deps, beside "build"
 # needs    arguments of tools/check.d/prepare
 # scripts  below tests [all in the folder of the stage's name]
 # program  true: the stage is the program of its name in this folder, and each PASS or FAIL line of that is a test
-# priority that of a program [without_needs], or of the scripts that need not run alone [shared]
+# priority that of a program [without_needs]
 # seconds  the timeout [1800 for a script, 7200 for a program]
 stages = {
         'lint': {'groups': 'unit clang lint', 'program': true},
@@ -43,7 +43,7 @@ stages = {
         'truth': {'groups': 'unit lab guest hosts bmc', 'needs': ['programs'], 'program': true, 'priority': alone},
         'long': {'groups': 'unit history lab guest networks hosts operator resources doctor bmc', 'needs': ['programs']},
         'vm': {'groups': 'unit package lab guest corosync doctor vm cross', 'needs': ['programs', 'packages', 'other-packages'],
-                'seconds': 5400, 'priority': shared_and_long},
+                'seconds': 5400},
         'testing': {'groups': 'unit lab guest hosts tpm doctor roots', 'needs': ['programs', 'testing-root']},
         'pacemaker': {'groups': 'unit lab hosts vm doctor', 'needs': ['programs', 'pacemaker-root']},
         'releases': {'groups': 'roots', 'program': true, 'seconds': 43200},
@@ -105,6 +105,7 @@ foreach stage, row : stages
                         name = script + settings.get('suffix', '')
                         text = fs.is_file(top / 'tests' / script) ? fs.read(top / 'tests' / script) : ''
                         is_alone = text.contains('\n# Schedule: alone')
+                        shared_priority = text.contains('\n# Schedule: early') ? early : shared
                         seconds = settings.get('seconds', 1800)
                         if text.contains('\n# Timeout: ')
                                 seconds = text.split('\n# Timeout: ')[1].split()[0].to_int()
@@ -128,7 +129,7 @@ foreach stage, row : stages
                         test(name, python, args: [job, name, 'script', seconds.to_string(), command], suite: stage,
                                 env: settings.get('env', {}) + {'CHECK_GROUPS': settings['groups'], 'CHECK_NEEDS': ' '.join(needs),
                                         'CHECK_PROMISES': promises.split(';')[0]},
-                                timeout: seconds + margin, is_parallel: not is_alone, priority: is_alone ? alone : row.get('priority', shared))
+                                timeout: seconds + margin, is_parallel: not is_alone, priority: is_alone ? alone : shared_priority)
                 endforeach
         endforeach
 endforeach
