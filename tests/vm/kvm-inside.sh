@@ -96,7 +96,7 @@ migrations_up() { # NUMBER
                 systemctl stop libvirtd.service && systemctl start libvirtd-tcp.socket && virsh -q list
 }
 
-migrate() { virsh -q migrate --live --unsafe "${@:2}" "$1" qemu+tcp://10.7.0.2/system tcp://10.7.0.2; }
+migrate() { virsh -q migrate --live --unsafe --persistent "$1" qemu+tcp://10.7.0.2/system tcp://10.7.0.2; }
 is_migrating() { virsh domjobinfo "$1" | grep -E '^Memory processed: +[1-9]'; }
 
 # At 1 MiB/s, the pages that the guest keeps changing never fit into a downtime of a millisecond.
