@@ -97,9 +97,11 @@ _off_ keeps the definition of a transient domain too, so that _on_ can create th
 In these cases the live definition cannot be used. A persistent domain then boots from its stored definition, and a transient one stays off:
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists.
-- libvirt does not return the definition by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
-  A transient domain then restarts from the definition in libvirt's status file.
 - The host boots while the restart is held, since the live definition is kept in _/run_.
+
+libvirt may not return the definition by the end of the destroy; since libvirt 11.0, that happens if the domain's job is stuck. A persistent domain then
+boots from its stored definition, and a transient one from that in libvirt's status file. That file lacks a change that libvirt has failed to save,
+such as a snapshot while _/run_ was full.
 
 A persistent domain also boots from its stored definition if that changes during the kill or while the restart is held, as by
 an external snapshot. A transient or remote domain loses such a snapshot.

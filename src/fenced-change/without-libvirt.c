@@ -436,6 +436,18 @@ static bool status_may_be_outdated(const char *name, bool is_persistent) {
 }
 
 /* The domain is killed even without it, as through libvirt. */
+static int keep_status_file(const DomainFile *file, bool is_persistent) {
+        remove_display_addresses(file);
+        _cleanup_free_ char *xml = format_domain(file);
+        int r = xml ? definition_keep(is_persistent, file->uuid, xml) : -ENOMEM;
+
+        if (xml)
+                explicit_bzero(xml, strlen(xml));
+        if (r < 0)
+                log_warning_errno(r, "Cannot save the live definition of domain %s: %m", file->uuid);
+        return 0;
+}
+
 static int keep_live_definition(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
         /* A persistent domain that is taken for transient still restarts, from its stored definition. */
         bool is_persistent = find_definition(walk, file) == PRESENCE_YES;
@@ -448,19 +460,15 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
                         CHANGE_FORGET_DEFINITION, file->uuid);
                 return 0;
         }
-        remove_display_addresses(file);
-        _cleanup_free_ char *xml = format_domain(file);
-        int r = xml ? definition_keep(is_persistent, file->uuid, xml) : -ENOMEM;
+        return keep_status_file(file, is_persistent);
+}
 
-        if (xml)
-                explicit_bzero(xml, strlen(xml));
-        if (r < 0)
-                log_warning_errno(r, "Cannot save the live definition of domain %s: %m", file->uuid);
-        return 0;
+static int keep_as_transient(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
+        return keep_status_file(file, /* is_persistent= */ false);
 }
 
 void keep_definition_from_status(const char *uuid) {
-        _cleanup_(walk_done) Walk walk = { uuid, keep_live_definition };
+        _cleanup_(walk_done) Walk walk = { uuid, keep_as_transient };
 
         (void) domain_files_each(LIBVIRT_STATUS_DIR, on_status, &walk);
 }

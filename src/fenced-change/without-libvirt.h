@@ -11,7 +11,7 @@
 /* CHANGE_LOCATE_DISKS. On success, *ret_fd is the file with the Locations. */
 [[nodiscard]] ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd);
 
-/* For a reboot. Logs a failure. */
+/* For the reboot of a domain that libvirt calls transient. Logs a failure. */
 void keep_definition_from_status(const char *uuid);
 
 /* CHANGE_SIGNAL and CHANGE_SIGNAL_FOR_REBOOT. */
