@@ -404,7 +404,9 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
         if (lease < 0)
                 reply = change_refuse(
                         VIR_ERR_SYSTEM_ERROR, "cannot write to " GATE_LEASE_DIR ": %s", strerror(-lease));
-        if (is_still_permitted(s) && !start_lock_is_held(s->held.uuid)) {
+        /* The hook notices only a change of the definition that follows the lease. */
+        bool is_unchanged = domain_file_time(LIBVIRT_DEFINITION_DIR, s->held.name) == s->definition_usec;
+        if (is_unchanged && is_still_permitted(s) && !start_lock_is_held(s->held.uuid)) {
                 StartProgress begun = start_attempt_begin(before, now_boottime());
 
                 if (s->facts.image != IMAGE_NONE)

@@ -2,6 +2,7 @@
 
 #include "gate/held-disks.h"
 
+#include "basic/file-io.h"
 #include "gate/held-start.h"
 #include "qemu/domain-files.h"
 #include "state/files.h"
@@ -47,7 +48,11 @@ bool held_disks_have_become_shared(const HeldStart *held, const char *name) {
 }
 
 bool held_is_redefined(const char *uuid, const char *name) {
+        uint64_t leased_usec = state_time(DIR_LEASES, uuid);
+
+        /* The file may have had another name all along. */
         if (domain_file_time(LIBVIRT_DEFINITION_DIR, name) == 0)
-                return state_exists(DIR_PERSISTENT, uuid);
-        return stored_definition_has_changed(name, state_time(DIR_LEASES, uuid));
+                return state_exists(DIR_PERSISTENT, uuid) &&
+                       file_time(AT_FDCWD, LIBVIRT_DEFINITION_DIR) >= leased_usec;
+        return stored_definition_has_changed(name, leased_usec);
 }
