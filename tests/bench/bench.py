@@ -187,9 +187,9 @@ class Bench:
         failed = failures(ours)
         self.row('64 agents at once, tcp: failures', '', [failures(theirs)], [failed], '0', True, n, '', failed)
         d, o = ([r['rate'] for r in side] for side in (theirs, ours))
-        self.row('64 agents at once, tcp: answers per second', '/s', d, o, '>= 2 x', median(o) >= 2 * median(d), n)
+        self.row('64 agents at once, tcp: answers per second', '/s', d, o, '>= 2 x', median(o) >= 2 * median(d), n, failed=failed)
         d, o = ([r['p99_us'] / 1000 for r in side] for side in (theirs, ours))
-        self.row('64 agents at once, tcp: p99', 'ms', d, o, '<= 0.2 x', median(o) <= 0.2 * median(d), n)
+        self.row('64 agents at once, tcp: p99', 'ms', d, o, '<= 0.2 x', median(o) <= 0.2 * median(d), n, failed=failed)
 
     def hang(self, what, how, sides=None, pause=0, count=50, **load):
         """One good request while something else hangs, and the same request while nothing does, alternately. Debian is
@@ -292,7 +292,7 @@ class Bench:
         d, o = ([end / begin for begin, end in zip(*side)] for side in zip(first, last))
         n = f'{rounds} x {seconds} s'
         self.row('steady load: last quarter / first quarter', '', d, o, '>= 0.9', median(o) >= 0.9, n, '', failures(ours))
-        self.row('steady load: answers per second at the end', '/s', *last, n=n,
+        self.row('steady load: answers per second at the end', '/s', *last, n=n, failed=failures(ours),
                  judged=goals.judge(median(last[1]) / median(last[0]), 'x', *STEADY_GOAL, '>='))
 
     def down(self):

@@ -24,7 +24,7 @@ def failed(fields):
 
 
 def columns(row):
-    mark = '' if row['met'] is None else 'met' if row['met'] else 'MISSED' if row['within_limit'] else 'MISSED, OVER THE LIMIT'
+    mark = '' if row['met'] is None else ('met' if row['met'] else 'MISSED') + ('' if row['within_limit'] else ', OVER THE LIMIT')
     return f'{row["goal"]:24} {row["limit"]:24} {mark}'
 
 

@@ -38,8 +38,9 @@ print(f'{"":76} {"this tree":>11} {"reference":>11} {"ratio":>8}  {goals.HEADING
 for (name, goal), sides in times.items():
     medians = {side: median(values) for side, values in sides.items()}
     reference, ours = medians.get('plain') or medians['debian'], medians['ours']
-    judged = goals.NONE if goal == 'inf' else goals.judge(ours / reference, 'x', *map(float, goal.split(':')))
-    rows.append(judged if all(map(math.isfinite, sides['ours'])) else goals.failed(judged))
+    judged = goals.NONE if goal == 'inf' or math.isinf(reference) else goals.judge(ours / reference, 'x', *map(float, goal.split(':')))
+    has_failed = not all(map(math.isfinite, sides['ours'] + sides.get('plain', [])))
+    rows.append(goals.failed(judged) if has_failed else judged)
     change = compare.verdict(sides['theirs'], sides['ours'], 'ms') if len(sides.get('theirs', ())) > 1 else 'one round'
     is_slower |= change == 'slower'
     print(f'{name:76} {describe(ours):>11} {describe(reference):>11} {ours / reference:6.2f} x  {goals.columns(rows[-1])}' +
@@ -47,6 +48,6 @@ for (name, goal), sides in times.items():
           (f'; with {arguments.against} {describe(medians["theirs"])} (this tree: {change})' if 'theirs' in medians else ''))
     if arguments.json:
         print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / reference),
-                          'n': len(sides['ours']), **rows[-1]}), file=arguments.json)
+                          'n': len(sides['ours']), **rows[-1], **({'ours': None} if has_failed else {})}), file=arguments.json)
 print('The reference is a plain host.' if any('plain' in sides for sides in times.values()) else 'The reference is fence_virtd.')
 sys.exit(goals.conclude(rows) or is_slower or not rows)

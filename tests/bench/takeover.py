@@ -27,7 +27,7 @@ def rows_of(line):
     if worst and not (steps[1] and steps[1] - steps[0] > worst - TOLERANCE):
         sys.exit(f'{name}: the fault has missed the worst phase of the turns (steps after {steps} s). Repeat the run on an idle machine.')
     return [row(f'{name}: {step}', seconds, 's', '', None) for step, seconds in zip(STEPS, steps) if seconds is not None] + \
-        [row(f'{name}: takeover', takeover, 's', f'<= {goal} s', takeover <= goal)]
+        [row(f'{name}: takeover', takeover, 's', f'<= {goal} s', int(times[-1]) - int(fault) <= goal * 1e6)]
 
 
 def main():

@@ -97,13 +97,13 @@ def main() -> bool:
     for verbs, reason in NOT_TIMED.items() if arguments.part == 'verbs' else ():
         print(f'Not timed: {verbs}: {reason}.')
     judged = []
-    print(f'\n{"rows that miss a goal":76} {goals.HEADING}')
+    print(f'\n{"rows that miss a goal or a limit":76} {goals.HEADING}')
     for (site, command, size), row in rows.items():
         own = list(judgements(row, rows[site, command, 100] if size == 1000 else None))
         own += [goals.plain(f'FAILED, {row["error"]}', False)] if row.get('error') else []
         row.update(row=f'{command}: {site}, {size} further members', unit='ms',
                    **{key: ', '.join(each[key] for each in own) for key in ('goal', 'limit')},
-                   **{key: all(each[key] for each in own) for key in ('met', 'within_limit')})
+                   **{key: all(each[key] for each in own) if own else None for key in ('met', 'within_limit')})
         for each in own:
             if not each['met'] or not each['within_limit']:
                 print(f'{row["row"]:76} {goals.columns(each)}')
