@@ -577,3 +577,11 @@ status_of() { # DOMAIN: the exit status of the script's "ask"
         ask status "$1" >/dev/null 2>&1
         echo $?
 }
+
+validate() { # the JSON documents in $scratch/json
+        adopt python3 "$top/tests/harness/schema.py" "$scratch/json"
+}
+
+uuid() { # NUMBER; some libraries have their own
+        printf '6ee9d9e2-43a5-4e8c-a0f6-%012d' "$1"
+}

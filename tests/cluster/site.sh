@@ -54,7 +54,3 @@ eventually() { # NAME SECONDS CMD...
         wait_until "${@:2}" && pass "$1" && return
         check "$1" "${@:3}"
 }
-
-validate() {
-        adopt python3 "$top/tests/harness/schema.py" "$scratch/json"
-}

@@ -41,10 +41,6 @@ ctl() {
         host "$site" fence-virtctl "$2" --json "${@:3}" | tee -a "$scratch/json/$1"
 }
 
-validate() {
-        adopt python3 "$top/tests/harness/schema.py" "$scratch/json"
-}
-
 holds() { # FILE FILTER [JQ OPTION...]
         [ -s "$scratch/$1" ] && jq -e "${@:3}" "$2" "$scratch/$1" >/dev/null
 }
