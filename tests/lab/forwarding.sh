@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # tests/lib.sh sets "scratch"
 # Checks that are the same with corosync and with a broker. The hosts ${site}1 to ${site}3 run web1 to web3, and the client "node" asks the first.
 : "${site:?}"
 
