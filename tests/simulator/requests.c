@@ -569,7 +569,8 @@ static void end_round(World *w, SimRequest *r) {
         r->proven = 0;
         inventory_annotate(&r->host->inventory, r->name, r->domain->uuids[r->uuid], r->lookups, l.n);
         if (w->administered)
-                l.namesakes = inventory_namesakes(&r->host->inventory, r->target, r->domain->uuids[r->uuid]);
+                l.has_namesake =
+                        inventory_has_namesake(&r->host->inventory, r->target, r->domain->uuids[r->uuid]);
         execute(w, r, decision_located(&r->decision, &l, events_now(w->events)));
 }
 

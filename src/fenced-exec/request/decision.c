@@ -59,10 +59,7 @@ static bool is_off_by_disks(const Located *located) {
                 if (other != owner && (other->other_host || owner->other_host) &&
                         (other->kind == LOOKUP_FOUND || other->listed != LISTED_NOT))
                         return false;
-        /* A same-name domain that no host lists any more is still looked for, but not on an unrelated missing host. */
-        return resolve_is_off(owner) &&
-               (located->namesakes == NAMESAKES_NONE ||
-                       (located->namesakes == NAMESAKES_GONE && has_missing(located, LISTED_NOT)));
+        return resolve_is_off(owner) && !located->has_namesake;
 }
 
 /* Pacemaker gives up after ten failures, however fast they come. So a fence waits for a lost host to return or to be down. The last lookup

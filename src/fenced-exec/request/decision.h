@@ -34,15 +34,12 @@ typedef enum StartLock {
         START_LOCK_ALL_HOSTS,
 } StartLock;
 
-/* Other UUIDs that have had the name of the target. */
-typedef enum Namesakes { NAMESAKES_NONE = 0, NAMESAKES_GONE, NAMESAKES_LISTED } Namesakes;
-
 typedef struct Located {
         ResolveOutcome outcome;
         const Lookup *lookups; /* with `listed` from the inventory */
         size_t n, index; /* index: as from resolve_decide() */
         bool known; /* if not found: it was transient, or belongs to a host that is down */
-        Namesakes namesakes;
+        bool has_namesake; /* the name of the target means another UUID, too */
 } Located;
 
 typedef struct Decision {

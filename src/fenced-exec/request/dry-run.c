@@ -101,7 +101,7 @@ DryRun dry_run(
 
                 inventory_annotate(inventory, named ? run.domain.name : target,
                         named ? run.domain.uuid : target, lookups, n);
-                located.namesakes = inventory_namesakes(inventory, target, run.domain.uuid);
+                located.has_namesake = inventory_has_namesake(inventory, target, run.domain.uuid);
         }
         predict_outcome(located, has_peers, &run);
         return run;

@@ -94,6 +94,7 @@ static KnownDomain *insert_entry(Inventory *inventory, const KnownDomain *entry)
 }
 
 void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flags) {
+        flags |= entry->flags & DOMAIN_CONTINUED;
         if ((entry->flags ^ flags) & DOMAIN_PRESENT)
                 entry->seen_sec = now_sec();
         if (entry->flags & ~flags & DOMAIN_RUNNING)
@@ -102,9 +103,35 @@ void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flag
         entry->flags = flags;
 }
 
-int inventory_put(Inventory *inventory, const KnownDomain *entry) {
-        KnownDomain *known = find_entry(inventory, entry) ?: insert_entry(inventory, entry);
+static bool has_run_since(const KnownDomain *entry, uint64_t usec) {
+        return entry->flags & DOMAIN_RUNNING ||
+               (entry->stopped_usec != 0 && entry->stopped_usec + HANDOVER_USEC >= usec);
+}
 
+/* An instance that begins while another host has one is the destination of a migration. Any other has had no name before. */
+static void note_start(Inventory *inventory, const KnownDomain *started) {
+        uint64_t now = clock_usec(CLOCK_REALTIME);
+        KnownDomain key = { .name = (char *) "" };
+        bool has_migrated = false;
+
+        COPY_STRING(key.uuid, started->uuid);
+        KnownDomain *first = inventory->list + lower_bound(inventory, &key), *end = first;
+        for (; end < inventory->list + inventory->n && uuid_equal(end->uuid, key.uuid); end++) {
+                if (end->node == started->node || !has_run_since(end, now))
+                        continue;
+                has_migrated = true;
+                if (!streq(end->name, started->name))
+                        end->flags |= DOMAIN_CONTINUED;
+        }
+        for (KnownDomain *entry = first; !has_migrated && entry < end; entry++)
+                entry->flags &= ~(uint32_t) DOMAIN_CONTINUED;
+}
+
+int inventory_put(Inventory *inventory, const KnownDomain *entry) {
+        KnownDomain *known = find_entry(inventory, entry);
+        bool was_running = known && known->flags & DOMAIN_RUNNING;
+
+        known = known ?: insert_entry(inventory, entry);
         if (!known) {
                 inventory_set_complete(inventory, entry->node, false);
                 return -ENOMEM;
@@ -121,6 +148,8 @@ int inventory_put(Inventory *inventory, const KnownDomain *entry) {
                 inventory->changed = true;
         }
         inventory_set_flags(inventory, known, entry->flags);
+        if (entry->serial != 0 && entry->flags & DOMAIN_RUNNING && !was_running)
+                note_start(inventory, known);
         known->serial = entry->serial;
         known->ran_usec = entry->ran_usec ?: known->ran_usec;
         return 0;
@@ -225,13 +254,6 @@ const KnownDomain *inventory_get(const Inventory *inventory, uint32_t node, cons
         const KnownDomain key = entry_of(node, record->uuid, record->name, "", 0);
 
         return find_entry(inventory, &key);
-}
-
-static bool inventory_is_present(const Inventory *inventory, const char *uuid) {
-        for (size_t i = 0; i < inventory->n; i++)
-                if (inventory->list[i].flags & DOMAIN_PRESENT && uuid_equal(inventory->list[i].uuid, uuid))
-                        return true;
-        return false;
 }
 
 static bool matches(const KnownDomain *entry, const char *name, const char *uuid) {
@@ -449,27 +471,28 @@ bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain) {
         return last && !domain_is_target(last->flags & ~DOMAIN_PRESENT);
 }
 
+static bool is_meant(const Inventory *inventory, const KnownDomain *entry, const char *name) {
+        return streq(entry->name, name) &&
+               (entry->flags & DOMAIN_PRESENT ||
+                       (entry->flags & DOMAIN_CONTINUED && runs_under_other_name(inventory, entry)));
+}
+
 size_t inventory_uuids(
         const Inventory *inventory, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max) {
         size_t n = 0;
 
         for (size_t i = 0; i < inventory->n && n < max; i++)
-                if (streq(inventory->list[i].name, name) &&
+                if (is_meant(inventory, &inventory->list[i], name) &&
                         (n == 0 || !uuid_equal(ret[n - 1], inventory->list[i].uuid)))
                         memcpy(ret[n++], inventory->list[i].uuid, sizeof(*ret));
         return n;
 }
 
-Namesakes inventory_namesakes(const Inventory *inventory, const char *name, const char *uuid) {
-        char uuids[NAMESAKES_MAX][DOMAIN_UUID_SIZE];
-        size_t n = inventory_uuids(inventory, name, uuids, NAMESAKES_MAX);
-        Namesakes found = n < NAMESAKES_MAX ? NAMESAKES_NONE : NAMESAKES_LISTED;
+bool inventory_has_namesake(const Inventory *inventory, const char *name, const char *uuid) {
+        char uuids[2][WORKER_UUID_SIZE];
+        size_t n = inventory_uuids(inventory, name, uuids, ELEMENTSOF(uuids));
 
-        for (size_t i = 0; i < n && found != NAMESAKES_LISTED; i++)
-                if (!uuid_equal(uuids[i], uuid))
-                        found = inventory_is_present(inventory, uuids[i]) ? NAMESAKES_LISTED
-                                                                          : NAMESAKES_GONE;
-        return found;
+        return n > 1 || (n == 1 && !uuid_equal(uuids[0], uuid));
 }
 
 LockSet inventory_lock_set(const Inventory *inventory, const FenceRequest *request) {
@@ -521,13 +544,9 @@ bool inventory_has_started(
 
 bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec) {
         for (const KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n;
-                entry++) {
-                bool has_run =
-                        entry->flags & DOMAIN_RUNNING ||
-                        (entry->stopped_usec != 0 && entry->stopped_usec + HANDOVER_USEC >= departed_usec);
-
-                if (entry->node != INVENTORY_LOCAL && has_run && uuid_equal(entry->uuid, uuid))
+                entry++)
+                if (entry->node != INVENTORY_LOCAL && has_run_since(entry, departed_usec) &&
+                        uuid_equal(entry->uuid, uuid))
                         return true;
-        }
         return false;
 }

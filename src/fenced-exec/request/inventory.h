@@ -23,7 +23,7 @@ typedef struct KnownDomain {
         uint64_t ran_usec;
         uint64_t stopped_usec; /* when it lost DOMAIN_RUNNING (CLOCK_REALTIME); not stored */
         uint64_t started_usec; /* when an event reported its start (CLOCK_BOOTTIME); not stored */
-        uint64_t serial; /* of the last update */
+        uint64_t serial; /* of the last update; 0 for one that was read from the file */
         char *name, *labels;
 } KnownDomain;
 
@@ -73,14 +73,12 @@ int inventory_complete(const Inventory *inventory, QueryResult *list, WorkerReco
 [[nodiscard]] bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret);
 /* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */
 [[nodiscard]] bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain);
-/* Finds up to `max` UUIDs that have had this name. */
+/* Finds up to `max` UUIDs that a name means: those that have it on some host, and those whose instance has migrated to another name. */
 size_t inventory_uuids(
         const Inventory *inventory, const char *name, char (*ret)[WORKER_UUID_SIZE], size_t max);
 
-enum { NAMESAKES_MAX = 16 };
-
-/* Whether a domain other than the one with this UUID has or had this name. */
-Namesakes inventory_namesakes(const Inventory *inventory, const char *name, const char *uuid);
+/* True if the name means another UUID than this one, too. */
+[[nodiscard]] bool inventory_has_namesake(const Inventory *inventory, const char *name, const char *uuid);
 
 typedef struct LockSet {
         char uuids[BACKENDS_MAX][WORKER_UUID_SIZE];

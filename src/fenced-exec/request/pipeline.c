@@ -225,17 +225,17 @@ static size_t add_uuid(char (*uuids)[DOMAIN_UUID_SIZE], size_t n, const char *uu
         return n + 1;
 }
 
-static Namesakes find_namesakes(const RequestContext *request) {
-        return inventory_namesakes(
+static bool has_namesake(const RequestContext *request) {
+        return inventory_has_namesake(
                 &request->dispatcher->inventory, request->fence.target, request->fence.uuid);
 }
 
-/* Covers every domain that has or had this name: it may have been renamed or redefined. */
+/* Covers every domain that the name means. Each host may define it with a UUID of its own. */
 static void prove_absence(RequestContext *request, const QueryResult *result) {
-        char uuids[1 + BACKENDS_MAX + NAMESAKES_MAX][DOMAIN_UUID_SIZE];
-        size_t n = inventory_uuids(
-                &request->dispatcher->inventory, request->fence.target, uuids, NAMESAKES_MAX);
-        bool may_be_incomplete = n == NAMESAKES_MAX;
+        char uuids[1 + 2 * BACKENDS_MAX][DOMAIN_UUID_SIZE];
+        size_t n =
+                inventory_uuids(&request->dispatcher->inventory, request->fence.target, uuids, BACKENDS_MAX);
+        bool may_be_incomplete = n == BACKENDS_MAX;
 
         n = add_uuid(uuids, n, request->fence.uuid);
         for (size_t i = 0; i < result->n_asked; i++)
@@ -404,7 +404,7 @@ static Step decide_after_lookup(
         if (request->decision.has_peers && !is_status_on) {
                 inventory_annotate(inventory, fence->name[0] ? fence->name : fence->target,
                         fence->uuid[0] ? fence->uuid : fence->target, lookups, located.n);
-                located.namesakes = find_namesakes(request);
+                located.has_namesake = has_namesake(request);
         }
         Step step = decision_located(&request->decision, &located, now_usec(request));
         follow_decided_action(request);
@@ -511,7 +511,7 @@ static void on_cached_status(const QueryResult *result, void *userdata) {
         request->query = NULL;
         if (runs)
                 record_lookup(request, result);
-        if (runs && find_namesakes(request) == NAMESAKES_NONE)
+        if (runs && !has_namesake(request))
                 on_resolved(result, request);
         else if (start_query(request) < 0)
                 request_fail(request, too_many_requests, FENCE_CAUSE_BUSY);

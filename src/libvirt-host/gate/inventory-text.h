@@ -21,6 +21,8 @@ typedef enum DomainFlags {
         DOMAIN_TRANSIENT = 1 << 2,
         /* Stored files may have 1 << 3, which means nothing. */
         DOMAIN_SAVED = 1 << 4, /* it has a managed save image there */
+        DOMAIN_CONTINUED =
+                1 << 5, /* its instance has migrated to another name, and has not been restarted since */
 } DomainFlags;
 
 /* The strings point into the text. */

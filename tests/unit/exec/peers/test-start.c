@@ -184,6 +184,6 @@ Test(start, a_domain_that_was_defined_again_does_not_depend_on_an_unrelated_host
         t.members[0].domains[2] = (FakeDomain){ "renamed", VM("1"), POWER_ON };
         hosts_domain_changed(t.members[0].hosts, NULL);
         settle(&t);
-        cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_FAILURE, "unless the old one still exists");
+        cr_expect_eq(ask(&t, ACTION_STATUS, "web1"), REPLY_OFF, "nor on the old one under its new name");
         fixture_stop(&t);
 }

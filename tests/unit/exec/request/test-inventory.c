@@ -183,9 +183,64 @@ Test(inventory, a_name_can_have_meant_several_domains) {
         inventory_record_lookup(&c, &(Lookup){ .name = "web1", .uuid = VM("2") }, c.serial);
         cr_assert(inventory_find(&c, "web1", &p));
         cr_expect_str_eq(p.domain.uuid, VM("2"), "the last one");
-        inventory_record_lookup(&c, &(Lookup){ .name = "new", .uuid = VM("2") }, c.serial);
-        cr_expect_eq(inventory_uuids(&c, "web1", uuids, 4), 2, "it was renamed");
+        cr_expect_eq(inventory_uuids(&c, "web1", uuids, 4), 2);
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 1), 1);
+}
+
+/* The host's list has this domain, if any, and on host 2 a stopped web1 with the UUID 1. */
+static void list_beside_web1(uint32_t node, const char *name, uint32_t state) {
+        WorkerRecord records[] = { { .name = "web1", .uuid = VM("1"), .state = WORKER_STATE_SHUTOFF },
+                { .uuid = VM("2"), .state = state } };
+
+        COPY_STRING(records[1].name, name);
+        inventory_replace(&c, node, records + (node != 2), (node == 2) + (*name != 0), c.serial);
+}
+
+static void list_old_web1(uint32_t node) {
+        inventory_replace(&c, node,
+                &(WorkerRecord){ .name = "web1", .uuid = VM("2"), .state = WORKER_STATE_RUNNING }, 1,
+                c.serial);
+}
+
+static void let_time_pass(void) {
+        for (size_t i = 0; i < c.n; i++)
+                c.list[i].stopped_usec /= 2;
+}
+
+Test(inventory, a_name_does_not_mean_the_domain_that_was_deleted) {
+        list_old_web1(2);
+        list_beside_web1(2, "", 0);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
+        let_time_pass();
+        list_beside_web1(3, "web1-old", WORKER_STATE_RUNNING);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")), "and defined again on another host");
+}
+
+Test(inventory, nor_the_one_that_was_renamed_wherever_it_runs) {
+        list_old_web1(2);
+        list_beside_web1(2, "web1-old", WORKER_STATE_SHUTOFF);
+        let_time_pass();
+        list_beside_web1(2, "web1-old", WORKER_STATE_RUNNING);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
+        list_beside_web1(4, "web1-old", WORKER_STATE_RUNNING);
+        list_beside_web1(2, "", 0);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
+}
+
+Test(inventory, it_means_an_instance_that_has_migrated_to_another_name_until_that_stops) {
+        list_old_web1(2);
+        list_beside_web1(3, "other", WORKER_STATE_RUNNING);
+        list_beside_web1(2, "", 0);
+        cr_expect(inventory_has_namesake(&c, "web1", VM("1")));
+        list_beside_web1(2, "other", WORKER_STATE_RUNNING);
+        list_beside_web1(3, "", 0);
+        cr_assert_eq(inventory_save(&c, DIR_EXEC_STATE, "inventory"), 0);
+        cr_assert_eq(reload(), 0);
+        cr_expect(inventory_has_namesake(&c, "web1", VM("1")), "after its way back, and a restart");
+        list_beside_web1(2, "other", WORKER_STATE_SHUTOFF);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
+        list_beside_web1(2, "other", WORKER_STATE_RUNNING);
+        cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
 }
 
 /* What is appended to an answer with these records, as "NAME:LAST DIGIT OF THE UUID:STATE" or "[LABELS]". */
