@@ -13,12 +13,14 @@ static uint64_t find_stop(Observer *o) {
         bool is_active = o->domain ? virDomainGetID(o->domain) != (unsigned) -1
                                    : o->reported && o->reported->report.has_status;
         ChangeRequest request = { .kind = CHANGE_READ_LOG };
-        uint64_t now = clock_usec(CLOCK_REALTIME), stopped_usec = markers_find_stop(o);
+        /* The hook and the log know of the stop only once libvirt has cleaned up. */
+        uint64_t now = clock_usec(CLOCK_REALTIME),
+                 stopped_usec = is_active ? intent_find_stop(o) : markers_find_stop(o);
 
-        if (is_active) /* libvirt has yet to clean up */
-                return now;
         if (stopped_usec > 0)
                 return now - (now_boottime() - stopped_usec);
+        if (is_active)
+                return now;
         COPY_STRING(request.uri, o->name);
         const ChangeReply reply = libvirt_ask_helper(o->libvirt, &request, NULL);
         return reply.error == 0 ? reply.log.stopped_usec : 0;

@@ -85,6 +85,17 @@ static LastInstance judge_last_instance(const Observer *o, const IntentRecord *l
         return last->only_here ? LAST_INSTANCE_KEPT_LOCAL : LAST_INSTANCE_KEPT;
 }
 
+uint64_t intent_find_stop(const Observer *o) {
+        IntentRecord last;
+
+        intent_log_peek(o->uuid, &last);
+        /* libvirtd may hang for long. The hook knows of any later start, if it has seen the last one. */
+        bool is_last = held_instance_age(o->uuid, o->name) != UINT64_MAX
+                               ? !held_has_instance_since(o->uuid, o->name, last.dead_usec)
+                               : intent_may_be_last(&last, o->libvirt->uri);
+        return is_last ? last.dead_usec : 0;
+}
+
 void observe_intent(Observer *o) {
         const char *uri = o->libvirt->uri;
         IntentRecord last = {};
