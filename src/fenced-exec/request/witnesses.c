@@ -69,10 +69,12 @@ void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sig
         sightings_store_save(&dispatcher->sightings_store);
 }
 
-/* Connected hosts ask each other instead, and their bridges see every guest that they run. */
+/* Connected hosts ask each other instead, and their bridges see every guest that they run. One card is not enough, since its address may move
+ * between the nodes with a service. */
 static void ask_bridges(Dispatcher *dispatcher, const WitnessedLookup *lookup, const DomainStop *stop) {
         const PolicyDomain domain = policy_domain_of(lookup->domain);
         const BridgeWitness *bridges = &dispatcher->bridges;
+        Sighting s = {};
 
         if (!bridges->find_age || backends_have_peers(&dispatcher->backends))
                 return;
@@ -80,14 +82,17 @@ static void ask_bridges(Dispatcher *dispatcher, const WitnessedLookup *lookup, c
                 const WorkerRecord *interface = &lookup->interfaces[i];
                 uint64_t now = clock_usec(CLOCK_REALTIME), age_usec = 0;
 
-                if (!interface->port[0] || !uuid_equal(interface->uuid, domain.uuid) ||
-                        !bridges->find_age(
-                                interface->port, &interface->macs[0], &age_usec, bridges->userdata))
+                if (!uuid_equal(interface->uuid, domain.uuid))
                         continue;
-                const Sighting s = sighting_of_life(&domain, "", stop, now - age_usec);
-                if (s.kind != SIGHTING_NONE)
-                        witnesses_add(dispatcher, NULL, &s, 1);
+                if (!interface->port[0] || !bridges->find_age(interface->port, &interface->macs[0],
+                                                   &age_usec, bridges->userdata))
+                        return;
+                s = sighting_of_life(&domain, "", stop, now - age_usec);
+                if (s.kind == SIGHTING_NONE)
+                        return;
         }
+        if (s.kind != SIGHTING_NONE)
+                witnesses_add(dispatcher, NULL, &s, 1);
 }
 
 DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup) {
