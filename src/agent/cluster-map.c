@@ -2,6 +2,8 @@
 
 #include "cluster-map.h"
 
+enum { STATISTICS_MSEC = 1500 }; /* corosync updates them at this interval */
+
 /* A line is "KEY (TYPE) = VALUE". Returns the value, or NULL, and leaves the key in the line. */
 static char *split_line(char *line) {
         char *value = strstr(line, ") = ");
@@ -75,6 +77,54 @@ ClusterMap cluster_map_parse(char *text) {
                         continue;
                 take_listed(&map, line, value);
                 take_member(&map, line, value);
+                if (streq(line, "runtime.config.totem.token"))
+                        map.token_msec = (uint32_t) strtoul(value, NULL, 10);
         }
         return map;
+}
+
+/* A line is "ID NAME STATE". */
+void cluster_map_take_names(ClusterMap *map, char *text) {
+        for (ClusterNode *node = map->nodes; node < map->nodes + map->n; node++)
+                node->name[0] = '\0';
+        for (char *line; (line = strsep(&text, "\n"));) {
+                unsigned long id = strtoul(strsep(&line, " "), NULL, 10);
+                const char *name = strsep(&line, " ") ?: "";
+
+                for (ClusterNode *node = map->nodes; id != 0 && node < map->nodes + map->n; node++)
+                        if (node->id == id && !streq(name, "(null)"))
+                                set_name(node, name);
+        }
+}
+
+/* Whoever has the address of a link that is down is not the node, which may be heard on another link. */
+static void take_link(ClusterMap *map, const char *key, const char *value) {
+        unsigned long id = 0;
+
+        if (!streq(split_key(key, "stats.knet.node", &id), "link0.connected") || !streq(value, "0"))
+                return;
+        for (ClusterNode *node = map->nodes; node < map->nodes + map->n; node++)
+                if (node->id == id)
+                        node->address = (Address){};
+}
+
+/* A new token has passed every member since the one before, which came less than a token timeout earlier. */
+static void take_token(ClusterMap *map, const char *value) {
+        /* corosync 3.1.7 keeps the time of the token in 32 bits, which overflow after 49 days. */
+        uint64_t since_msec = (uint32_t) strtoull(value, NULL, 10);
+
+        /* A sound ring pauses for less than a quarter of the timeout. */
+        if (since_msec < map->token_msec / 2)
+                map->age_sec = (unsigned) ((STATISTICS_MSEC + since_msec + map->token_msec + 999) / 1000);
+}
+
+void cluster_map_take_statistics(ClusterMap *map, char *text) {
+        for (char *line; (line = strsep(&text, "\n"));) {
+                const char *value = split_line(line);
+
+                if (value && streq(line, TOKEN_STATISTIC))
+                        take_token(map, value);
+                else if (value)
+                        take_link(map, line, value);
+        }
 }

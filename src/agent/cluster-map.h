@@ -9,14 +9,25 @@
 typedef struct ClusterNode {
         uint32_t id; /* 0 if the list has none for it */
         char name[NODE_NAME_SIZE]; /* as Pacemaker has it, or "" if that asks the node itself */
-        Address address; /* on the first link. AF_UNSPEC for a name that corosync has not shown resolved */
+        Address address; /* on the first link. AF_UNSPEC if that is down, or for a name that corosync has not shown resolved */
         bool is_self, has_joined;
 } ClusterNode;
 
 typedef struct ClusterMap {
         ClusterNode nodes[NODES_MAX];
         size_t n;
+        uint32_t token_msec; /* the token timeout */
+        unsigned
+                age_sec; /* each node that has joined was alive within this time. 0: unknown, or the token has stopped */
 } ClusterMap;
 
 /* For the output of corosync-cmapctl, which is sorted by key. Changes the text. */
 ClusterMap cluster_map_parse(char *text);
+
+/* Replaces the names with those in the output of "crm_node --list". Changes the text. */
+void cluster_map_take_names(ClusterMap *map, char *text);
+
+#define TOKEN_STATISTIC "stats.srp.time_since_token_last_received"
+
+/* For the output of corosync-cmapctl about that key and the links, which must be older than the map. Changes the text. */
+void cluster_map_take_statistics(ClusterMap *map, char *text);

@@ -25,17 +25,6 @@ DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
 static_assert(sizeof(NetworkFacts) <= CHILD_RESULT_MAX, "the facts come from a child");
 
-static bool read_address(RtnetlinkBytes attributes, uint16_t type, int family, Address *ret) {
-        Address a = { .any.sa_family = (sa_family_t) family };
-
-        if (family == AF_INET
-                        ? !rtnetlink_read(attributes, type, &a.ipv4.sin_addr, sizeof(struct in_addr))
-                        : !rtnetlink_read(attributes, type, &a.ipv6.sin6_addr, sizeof(struct in6_addr)))
-                return false;
-        *ret = a;
-        return true;
-}
-
 /* --- the default routes --- */
 
 /* Leaves out the routes that show nothing: one through this node's own address, and one that has neither a gateway nor a carrier. */
@@ -44,7 +33,7 @@ static void add_gateway(
         Gateway gateway = { .interface = interface,
                 .fault = flags & RTNH_F_LINKDOWN ? GATEWAY_SILENT : GATEWAY_NO_FAULT };
         Address *a = &gateway.address;
-        bool has_address = read_address(attributes, RTA_GATEWAY, family, a);
+        bool has_address = address_from_attribute(attributes, RTA_GATEWAY, family, a);
 
         if (has_address && family == AF_INET6 && IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr))
                 a->ipv6.sin6_scope_id = interface;
@@ -147,7 +136,7 @@ static void visit_neighbor(const void *fixed, RtnetlinkBytes attributes, void *u
         Address a;
 
         if (!(neighbor->ndm_state & (NUD_PERMANENT | NUD_NOARP)) ||
-                !read_address(attributes, NDA_DST, neighbor->ndm_family, &a))
+                !address_from_attribute(attributes, NDA_DST, neighbor->ndm_family, &a))
                 return;
         for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++)
                 if (gateway->fault != GATEWAY_SILENT &&

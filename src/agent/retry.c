@@ -108,7 +108,7 @@ static bool has_report(const RequestSpec *spec) {
                (spec->options->is_from_input || spec->options->node_names) && cluster_is_running();
 }
 
-/* The nodes are asked after the first part. So the host knows that their answers are later than that, however long the rest takes. */
+/* corosync is asked after the first part. So the host can count the ages in the report from that, however long the rest takes. */
 static void report_nodes(const Transport *t, const RequestSpec *monitor) {
         uint64_t deadline = now_monotonic() + min_usec(usec_until(monitor->deadline) / 4, REPORT_USEC_MAX);
         /* On a channel, the late reply to a part would be taken for that to the monitor. */

@@ -72,7 +72,7 @@ static void check_sightings(PeerMessage *in) {
                 const Sighting *s = &told.found.list[i], *same = &again.found.list[i];
 
                 check(s->kind == same->kind && streq(s->node, same->node) && streq(s->uuid, same->uuid));
-                check(!s->is_kept && s->usec == 0);
+                check(s->life == SIGHTING_EXPIRES && s->usec == 0);
         }
         sightings_done(&told.found);
         sightings_done(&again.found);

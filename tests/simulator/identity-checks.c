@@ -25,14 +25,14 @@ void note_start(GuestCluster *c, Member *m) {
                 m->lingering &= ~(unsigned) MISTAKE_OLD_COPY;
 }
 
-/* NULL if the node itself has not answered. */
+/* NULL unless the node runs, and is reported with its own address. */
 static const ReportedNode *find_answer(const Monitor *monitor, const Member *m) {
         const struct ether_addr mac = member_address(m);
 
         for (size_t i = 0; i < monitor->report.n; i++) {
                 const ReportedNode *node = &monitor->report.nodes[i];
 
-                if (streq(node->name, m->name) && mac_equal(&node->mac, &mac))
+                if (m->runs && streq(node->name, m->name) && mac_equal(&node->mac, &mac))
                         return node;
         }
         return NULL;
@@ -45,11 +45,11 @@ static bool shows_mistake(const GuestCluster *c, const Member *m, const Reported
 
         if (m->mistake == MISTAKE_EXCHANGE)
                 return true;
-        if (m->paired->stopped_usec == 0 || m->paired->stopped_usec + STOPPED_USEC > monitor->usec ||
-                (c->n_servers > 1 && c->changed_usec + STOPPED_USEC > monitor->usec))
+        uint64_t stopped_before_usec = monitor->usec - answer->age_sec * SEC - STOPPED_USEC;
+        if (m->paired->stopped_usec == 0 || m->paired->stopped_usec > stopped_before_usec ||
+                (c->n_servers > 1 && c->changed_usec > stopped_before_usec))
                 return false;
-        return mac_equal(&answer->mac, &m->paired->record.macs[0]) ||
-               (answer->sign != NODE_SIGN_NEIGHBOR && is_of_known_cluster);
+        return mac_equal(&answer->mac, &m->paired->record.macs[0]) || is_of_known_cluster;
 }
 
 /* For one that has reached all hosts while nothing has changed. */

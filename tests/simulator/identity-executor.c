@@ -174,8 +174,19 @@ static void list(GuestCluster *c, Monitor *monitor) {
 static void report(Monitor *monitor, NodeSign sign, struct ether_addr mac, const Member *m) {
         ReportedNode *node = &monitor->report.nodes[monitor->report.n++];
 
-        *node = (ReportedNode){ sign, mac };
+        *node = (ReportedNode){ sign, mac, sign == NODE_SIGN_SELF ? 0 : AGE_SEC };
         COPY_STRING(node->name, m->name);
+}
+
+static void report_member(GuestCluster *c, Monitor *monitor, const Member *m) {
+        struct ether_addr mac = m->runs ? member_address(m) : m->last_address;
+
+        if (c->lan == LAN_ROUTED)
+                mac = (struct ether_addr){};
+        if (c->lan == LAN_PROXY && m->number == 0)
+                mac = c->router->record.macs[0];
+        if (m->runs || (m->stopped_usec + AGE_SEC * SEC > cluster_now(c) && random_percent(c->events, 70)))
+                report(monitor, NODE_SIGN_MEMBER, mac, m);
 }
 
 /* The guest of the other group makes up its report. */
@@ -183,18 +194,15 @@ static void ask_nodes(GuestCluster *c, Monitor *monitor) {
         cluster_trace(c, NULL, "the monitor", "asks the nodes");
         FOR_EACH_MEMBER(m, c)
                 if (!monitor->asker)
-                        report(monitor, NODE_SIGN_DIRECT,
+                        report(monitor, NODE_SIGN_MEMBER,
                                 c->vms[random_below(c->events, c->n_vms)].record.macs[0], m);
                 else if (!c->has_reports)
                         break;
                 else if (m == monitor->asker) {
                         if (m->runs)
                                 report(monitor, NODE_SIGN_SELF, member_address(m), m);
-                } else if (c->lan == LAN_PROXY && m->number == 0)
-                        report(monitor, NODE_SIGN_NEIGHBOR, c->router->record.macs[0], m);
-                else if (m->runs && c->lan != LAN_ROUTED)
-                        report(monitor, c->lan == LAN_NO_PINGS ? NODE_SIGN_NEIGHBOR : NODE_SIGN_DIRECT,
-                                member_address(m), m);
+                } else
+                        report_member(c, monitor, m);
         continue_with(c, list);
 }
 
@@ -219,7 +227,7 @@ void send_monitor(GuestCluster *c) {
 /* The fence */
 
 static bool peer_objects(GuestCluster *c, const Server *s, const Member *m) {
-        const SightingTarget claim = { domain_of(m->paired), m->name, true };
+        const SightingTarget claim = { domain_of(m->paired), m->name };
 
         FOR_EACH_SERVER(peer, c)
                 if (c->by_names && peer != s && server_reaches(s, peer) &&
@@ -234,8 +242,7 @@ void send_fence(GuestCluster *c) {
 
         if (!s->powered)
                 return;
-        const SightingTarget target = { domain_of(m->paired), m->name, c->by_names,
-                look_up(c, s, m->paired) };
+        const SightingTarget target = { domain_of(m->paired), m->name, look_up(c, s, m->paired) };
         bool is_refused = sightings_object(&s->sightings, &target, cluster_now(c)) || peer_objects(c, s, m);
         cluster_trace(c, s, is_refused ? "refuses to fence" : "fences", m->name);
         check_node_fence(c, s, m, is_refused);

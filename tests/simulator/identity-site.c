@@ -86,6 +86,7 @@ static GuestCluster *cluster_new(uint64_t seed, uint64_t *tallies) {
                 add_member(c);
         c->router = add_vm(c, "router", 0);
         c->router->server = c->servers;
+        c->router->record.macs[1].ether_addr_octet[0] = 2;
         add_vm(c, "db", 0)->server = c->servers;
         cluster_configure(c);
         for (size_t i = 0; i < ELEMENTSOF(sources); i++)

@@ -63,6 +63,12 @@ struct ether_addr member_address(const Member *m) {
         return mac;
 }
 
+static void fall_silent(GuestCluster *c, Member *m) {
+        m->runs = false;
+        m->stopped_usec = cluster_now(c);
+        m->last_address = member_address(m);
+}
+
 void vm_stop(GuestCluster *c, Vm *vm) {
         const Server *server = TAKE(vm->server, NULL);
 
@@ -72,14 +78,16 @@ void vm_stop(GuestCluster *c, Vm *vm) {
         if (random_percent(c->events, 30))
                 vm->frame_usec = cluster_now(c) + random_below(c->events, REFLECTION_USEC);
         FOR_EACH_MEMBER(m, c)
-                m->runs = m->runs && m->vm != vm;
+                if (m->runs && m->vm == vm)
+                        fall_silent(c, m);
         announce_change(c, server, "stops:", vm->record.name);
 }
 
 static void stop_member(GuestCluster *c, Member *m) {
         if (m->mistake != MISTAKE_OLD_COPY)
                 vm_stop(c, m->vm);
-        else if (TAKE(m->runs, false)) {
+        else if (m->runs) {
+                fall_silent(c, m);
                 if (m->keeps_address)
                         m->vm->frame_usec = cluster_now(c);
                 announce_change(c, NULL, "stops outside:", m->name);

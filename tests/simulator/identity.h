@@ -7,13 +7,18 @@
 #include "events.h"
 #include "policy/sightings.h"
 
-enum { SERVERS_MAX = 3, MEMBERS_MAX = 4, VMS_MAX = 2 * MEMBERS_MAX + 2, CLUSTER_TRACE_SIZE = 64 };
+enum {
+        SERVERS_MAX = 3,
+        MEMBERS_MAX = 4,
+        VMS_MAX = 2 * MEMBERS_MAX + 2,
+        CLUSTER_TRACE_SIZE = 64,
+        AGE_SEC = 9
+};
 
 typedef enum Lan {
         LAN_BRIDGED = 0,
-        LAN_NO_PINGS, /* the guests drop them */
-        LAN_PROXY, /* a router that is a domain answers ARP for the first node, even if that is dead */
-        LAN_ROUTED, /* an agent can report only its own node */
+        LAN_PROXY, /* a router that is a domain answers ARP for the first node */
+        LAN_ROUTED, /* an agent knows no MAC address but its own */
         N_LANS,
 } Lan;
 
@@ -43,6 +48,8 @@ typedef struct Member {
         Vm *vm, *spare; /* its domain, and the other of the original and the clone */
         Vm *paired; /* what Nodes= and the map say */
         bool runs;
+        uint64_t stopped_usec; /* corosync reports it for up to AGE_SEC more, with its last address */
+        struct ether_addr last_address;
         bool keeps_address; /* when it runs outside the site */
         Mistake mistake;
         uint64_t cured_usec;

@@ -87,8 +87,7 @@ static bool concerns_only_asking_host(const InboundRequest *inbound) {
 static bool has_seen_otherwise(
         const InboundRequest *inbound, const PolicyDomain *domain, Reason *ret_reason) {
         const Sighting *s = sightings_object(&inbound->owner->dispatcher->sightings,
-                &(SightingTarget){ *domain, inbound->claim.node, .by_names = true },
-                clock_usec(CLOCK_REALTIME));
+                &(SightingTarget){ *domain, inbound->claim.node }, clock_usec(CLOCK_REALTIME));
         char text[SIGHTING_TEXT_SIZE];
 
         if (!s)
@@ -230,7 +229,8 @@ static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
 static void adopt_sightings(Dispatcher *dispatcher, PeerMessage *m) {
         PeerSightings told = {};
 
-        if (message_get_sightings(m, &told) > 0) {
+        if (message_get_extension(m, PEER_TAG_FIRST_HAND, &(uint8_t){ 0 }, 0) > 0 &&
+                message_get_sightings(m, &told) > 0) {
                 for (size_t i = 0; i < told.found.n; i++)
                         told.found.list[i].usec = clock_usec(CLOCK_REALTIME);
                 witnesses_add(dispatcher, &told.requester, told.found.list, told.found.n);

@@ -278,6 +278,8 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                         message_put_extension(&m, PEER_TAG_MACS, "", 0);
                 message_put_claim(&m, &t->claim);
                 message_put_sightings(&m, &t->sightings);
+                if (t->sightings.found.n > 0)
+                        message_put_extension(&m, PEER_TAG_FIRST_HAND, "", 0);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }

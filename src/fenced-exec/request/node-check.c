@@ -74,6 +74,7 @@ static int tell_peers(NodeCheck *check) {
 static void judge(NodeCheck *check) {
         const Testimony testimony = testimony_of(check);
 
+        sightings_drop_unconfirmed(&check->dispatcher->sightings, testimony.policy, testimony.requester);
         (void) testimony_judge(&testimony, &check->found); /* it keeps what it has found */
         witnesses_add(check->dispatcher, testimony.requester, check->found.list, check->found.n);
         if (check->found.n == 0 || !backends_have_peers(&check->dispatcher->backends) ||
@@ -130,6 +131,7 @@ static void on_looked_up(const QueryResult *result, void *userdata) {
                 check->stops[i] = witnesses_take_lookup(
                         check->dispatcher, &(WitnessedLookup){ result->domain, result->lookups,
                                                    result->n_asked, result->records, result->n_records });
+        check->domains[i].saved = result->domain && result->domain->saved;
         for (; n_macs < result->n_records && n_macs < WORKER_MACS_MAX; n_macs++)
                 check->domains[i].macs[n_macs] = result->records[n_macs].macs[0];
         look_up_next(check);

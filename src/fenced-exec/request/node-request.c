@@ -116,7 +116,6 @@ Objection request_find_objection(
                                              : lookup_of_domain(known->domain.name, known->domain.uuid,
                                                        known->domain.labels);
         const SightingTarget target = { policy_domain_of(&domain), request->node.name,
-                request->node.is_target,
                 witnesses_take_lookup(
                         dispatcher, &(WitnessedLookup){ &domain, result->lookups, result->n_asked,
                                             result->records, result->n_records }),

@@ -17,7 +17,7 @@ enum {
         FIELD_KIND,
         FIELD_USEC,
         FIELD_BY_NAMES,
-        FIELD_IS_KEPT,
+        FIELD_LIFE,
         FIELD_NODE,
         FIELD_UUID,
         FIELD_NAME,
@@ -34,6 +34,10 @@ static const char *const kinds[N_SIGHTING_KINDS] = {
         [SIGHTING_ELSEWHERE] = "elsewhere",
 };
 
+static const char *const lives[] = {
+        [SIGHTING_EXPIRES] = "0", [SIGHTING_UNCONFIRMED] = "1", [SIGHTING_KEPT] = "2"
+};
+
 char *sightings_format(const Sightings *all) {
         char *text = NULL;
         size_t size = 0;
@@ -46,8 +50,8 @@ char *sightings_format(const Sightings *all) {
                 const Sighting *s = &all->list[i];
 
                 (void) fprintf(f, "%s\t%" PRIu64 "\t%d\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", kinds[s->kind],
-                        s->usec, s->by_names, s->is_kept, s->node, s->uuid, s->name, s->labels,
-                        s->other_uuid, s->other_name);
+                        s->usec, s->by_names, s->life, s->node, s->uuid, s->name, s->labels, s->other_uuid,
+                        s->other_name);
         }
         if (fclose(f) != 0)
                 free(TAKE(text, NULL));
@@ -63,7 +67,8 @@ static bool parse_line(char *line, Sighting *ret) {
         Sighting s = { .kind = (uint32_t) find_word(
                                kinds, ELEMENTSOF(kinds), fields[FIELD_KIND], SIGHTING_NONE),
                 .by_names = streq(fields[FIELD_BY_NAMES], "1"),
-                .is_kept = !streq(fields[FIELD_IS_KEPT], "0"),
+                .life = (SightingLife) find_word(
+                        lives, ELEMENTSOF(lives), fields[FIELD_LIFE], SIGHTING_KEPT),
                 .usec = strtoull(fields[FIELD_USEC], NULL, 10) };
         COPY_STRING(s.node, fields[FIELD_NODE]);
         COPY_STRING(s.uuid, fields[FIELD_UUID]);

@@ -66,15 +66,6 @@ int echo_open(EchoSockets *ret) {
         return 0;
 }
 
-int echo_stay_on_link(const EchoSockets *s) {
-        const int one_hop = 1, ipv4 = s->fds[ECHO_ICMP], ipv6 = s->fds[ECHO_ICMPV6];
-
-        if ((ipv4 >= 0 && setsockopt(ipv4, SOL_IP, IP_TTL, &one_hop, sizeof(one_hop)) < 0) ||
-                (ipv6 >= 0 && setsockopt(ipv6, SOL_IPV6, IPV6_UNICAST_HOPS, &one_hop, sizeof(one_hop)) < 0))
-                return -errno;
-        return 0;
-}
-
 static void send_arp(int fd, const Address *to, const Route *route) {
         struct ether_arp request = { .ea_hdr = { htons(ARPHRD_ETHER), htons(ETH_P_IP), ETH_ALEN,
                                              sizeof(struct in_addr), htons(ARPOP_REQUEST) } };

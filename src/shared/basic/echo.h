@@ -22,9 +22,6 @@ typedef struct Echo {
 /* Opens the raw sockets, and then drops all capabilities. Fails only if it cannot do the latter. */
 int echo_open(EchoSockets *ret);
 
-/* Routers then discard our echo requests. Fails if a socket that is open cannot be set so. */
-int echo_stay_on_link(const EchoSockets *s);
-
 /* Fails only if the socket is missing. Any other failure is like the loss of the packet. */
 int echo_send(const EchoSockets *s, const Address *to, const Route *route);
 /* Reads one packet. 1: it is an answer. 0: it is something else. -EAGAIN: there is none. */

@@ -106,6 +106,17 @@ static bool find_own_mac(int fd, Route *route) {
         return true;
 }
 
+bool address_from_attribute(RtnetlinkBytes attributes, uint16_t type, int family, Address *ret) {
+        Address a = { .any.sa_family = (sa_family_t) family };
+
+        if (family == AF_INET
+                        ? !rtnetlink_read(attributes, type, &a.ipv4.sin_addr, sizeof(struct in_addr))
+                        : !rtnetlink_read(attributes, type, &a.ipv6.sin6_addr, sizeof(struct in6_addr)))
+                return false;
+        *ret = a;
+        return true;
+}
+
 int address_find_route(const Address *a, Route *ret) {
         _cleanup_close_ int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
         _cleanup_free_ void *reply = malloc(RTNETLINK_BUFFER_SIZE);

@@ -3,7 +3,7 @@
 
 /* IP addresses, name lookups with a deadline, and routes. */
 
-#include "basic/base.h"
+#include "basic/rtnetlink.h"
 #include "basic/socket-address.h"
 
 #include <net/ethernet.h>
@@ -20,6 +20,8 @@ typedef struct AddressText {
 
 /* False unless the text is numeric. */
 bool address_parse(const char *text, Address *ret);
+/* False if the attribute is missing or too short. */
+bool address_from_attribute(RtnetlinkBytes attributes, uint16_t type, int family, Address *ret);
 AddressText address_format(const Address *a);
 /* Ignores the ports. */
 bool address_equal(const Address *a, const Address *b);

@@ -52,8 +52,12 @@ static bool has_node(const Sighting *s, const char *node) {
         return strcasecmp(s->node, node) == 0;
 }
 
+static bool is_kept(const Sighting *s) {
+        return s->life != SIGHTING_EXPIRES;
+}
+
 static bool has_expired(const Sighting *s, uint64_t now_usec) {
-        return !s->is_kept && (now_usec > s->usec + SIGHTING_USEC || now_usec + SIGHTING_USEC < s->usec);
+        return !is_kept(s) && (now_usec > s->usec + SIGHTING_USEC || now_usec + SIGHTING_USEC < s->usec);
 }
 
 /* A device with a map may know a node by another name than Nodes= does, and has no use for the name of a domain without a pair. */
@@ -92,7 +96,7 @@ static bool outdates(const Sighting *s, const Sighting *old) {
 }
 
 static bool repeats(const Sighting *s, const Sighting *old) {
-        return !s->is_kept && !old->is_kept && s->kind == old->kind && s->by_names == old->by_names &&
+        return !is_kept(s) && !is_kept(old) && s->kind == old->kind && s->by_names == old->by_names &&
                uuid_equal(s->uuid, old->uuid) && has_node(old, s->node) &&
                s->usec - old->usec < SIGHTING_RENEW_USEC;
 }
@@ -106,7 +110,8 @@ int sightings_add(Sightings *all, const Policy *policy, const Requester *request
         if (requester ? !requester_may_fence(policy, requester, SIGHTING_DOMAIN(s))
                       : !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
                 return 0;
-        added.is_kept = s->kind == SIGHTING_ELSEWHERE || differs_from_policy(s, policy);
+        added.life = s->kind == SIGHTING_ELSEWHERE || differs_from_policy(s, policy) ? SIGHTING_KEPT
+                                                                                     : SIGHTING_EXPIRES;
         for (size_t i = all->n; i-- > 0;) {
                 const Sighting *old = &all->list[i];
 
@@ -117,13 +122,13 @@ int sightings_add(Sightings *all, const Policy *policy, const Requester *request
                 if (!outdates(s, old) ||
                         (requester && !requester_may_fence(policy, requester, SIGHTING_DOMAIN(old))))
                         continue;
-                is_known = is_known || (old->is_kept && old->kind == s->kind);
+                is_known = is_known || (is_kept(old) && old->kind == s->kind);
                 drop(all, i);
         }
-        if (is_repeated || (!added.is_kept && s->kind != SIGHTING_IS_NODE))
+        if (is_repeated || (!is_kept(&added) && s->kind != SIGHTING_IS_NODE))
                 return 0;
         all->has_changed = true;
-        return sightings_append(all, &added) ?: added.is_kept && !is_known;
+        return sightings_append(all, &added) ?: is_kept(&added) && !is_known;
 }
 
 static bool has_run_since(const Sighting *s, const DomainStop *stop) {
@@ -163,7 +168,7 @@ static bool has_ended(const Sighting *s, Presences p, bool is_complete) {
                 return true;
         if (!is_complete)
                 return false;
-        return s->is_kept && (s->kind != SIGHTING_NOT_NODE || p.other_exists) ? !p.exists : !p.runs;
+        return is_kept(s) && (s->kind != SIGHTING_NOT_NODE || p.other_exists) ? !p.exists : !p.runs;
 }
 
 /* NULL unless every host that has the UUID has it under another name, or with other labels. labels: NULL for any. */
@@ -225,27 +230,29 @@ void sightings_review_policy(Sightings *all, const Policy *policy) {
                 if (!policy_is_fenceable(policy, SIGHTING_DOMAIN(s)) || has_lost_pair(s, policy) ||
                         (s->kind == SIGHTING_NOT_NODE && !differs_from_policy(s, policy)))
                         drop(all, i);
-                else if (s->kind == SIGHTING_IS_NODE && s->is_kept && !differs_from_policy(s, policy)) {
-                        s->is_kept = false;
+                else if (s->kind == SIGHTING_IS_NODE && is_kept(s) && !differs_from_policy(s, policy)) {
+                        s->life = SIGHTING_EXPIRES;
                         all->has_changed = true;
                 }
         }
 }
 
+void sightings_drop_unconfirmed(Sightings *all, const Policy *policy, const Requester *requester) {
+        for (size_t i = all->n; i-- > 0;)
+                if (all->list[i].life == SIGHTING_UNCONFIRMED &&
+                        requester_may_fence(policy, requester, SIGHTING_DOMAIN(&all->list[i])))
+                        drop(all, i);
+}
+
 void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester) {
+        sightings_drop_unconfirmed(all, policy, requester);
         for (size_t i = all->n; i-- > 0;) {
                 const Sighting *s = &all->list[i];
 
-                if (!s->is_kept && differs_from_policy(s, policy) &&
+                if (!is_kept(s) && differs_from_policy(s, policy) &&
                         requester_may_fence(policy, requester, SIGHTING_DOMAIN(s)))
                         drop(all, i);
         }
-}
-
-/* Without a map, an administrator may have Pacemaker fence a domain by its own name. */
-static bool means_other_node(const Sighting *s, const SightingTarget *target) {
-        return target->node[0] && !has_node(s, target->node) &&
-               (target->by_names || !policy_word_matches(target->node, &target->domain));
 }
 
 static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t now_usec) {
@@ -255,7 +262,7 @@ static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t no
                 return target->stop.counts_as_off && !has_run_since(s, &target->stop);
         if (s->kind == SIGHTING_NOT_NODE)
                 return target->node[0] ? has_node(s, target->node) : target->is_from_guest;
-        return means_other_node(s, target);
+        return target->node[0] && !has_node(s, target->node);
 }
 
 const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec) {
@@ -328,11 +335,11 @@ void sighting_describe(const Sighting *s, char ret[static SIGHTING_TEXT_SIZE]) {
                         SHOWN, s->other_name, SHOWN, s->name);
         else if (s->node[0])
                 (void) snprintf(ret, SIGHTING_TEXT_SIZE,
-                        "the node %s has answered while the domain %.*s was stopped", s->node, SHOWN,
+                        "the node %s was in the cluster while the domain %.*s was stopped", s->node, SHOWN,
                         s->name);
         else
                 (void) snprintf(ret, SIGHTING_TEXT_SIZE,
-                        "the MAC address of the domain %.*s was in use on its bridge while it was stopped",
+                        "each MAC address of the domain %.*s was in use on its bridge while it was stopped",
                         SHOWN, s->name);
         utf8_make_printable(ret, strlen(ret));
 }

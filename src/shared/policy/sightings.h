@@ -3,7 +3,7 @@
 
 /* What the running cluster has shown about its domains, and which requests that forbids. No I/O; times are CLOCK_REALTIME.
  *
- * There are two witnesses: an agent, which reports the nodes that answer it, and this host's bridges. A sighting only refuses. It is about one
+ * There are two witnesses: an agent, which reports the nodes that its corosync hears, and this host's bridges. A sighting only refuses. It is about one
  * domain, and only a requester that may fence that domain can cause or end it. */
 
 #include "ipc/worker-protocol.h"
@@ -26,10 +26,18 @@ typedef enum SightingKind : uint32_t {
         N_SIGHTING_KINDS,
 } SightingKind;
 
+/* The numbers are stored. */
+typedef enum SightingLife : uint8_t {
+        SIGHTING_EXPIRES = 0, /* it has agreed with the configuration */
+        SIGHTING_UNCONFIRMED =
+                1, /* stored by 0.9.0, which believed a neighbor. The next monitor ends it, or sees it again */
+        SIGHTING_KEPT = 2, /* it has contradicted the configuration, and lasts until its cause has gone */
+} SightingLife;
+
 typedef struct Sighting {
         SightingKind kind;
         uint8_t by_names; /* the cluster's fence device has node_names=1 */
-        uint8_t is_kept; /* it has contradicted the configuration, so it does not expire */
+        SightingLife life;
         uint64_t usec;
         char node[WIRE_TARGET_MAX + 1];
         char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
@@ -72,7 +80,7 @@ typedef struct Testimony {
         const Requester *requester;
         bool by_names;
         const NodeReport *report;
-        uint64_t usec; /* all of its answers are later */
+        uint64_t usec; /* the ages in the report count from then */
         const WorkerRecord *domains; /* of all hosts, with the MAC addresses that are known */
         const DomainStop *stops; /* for each of those */
         size_t n;
@@ -99,6 +107,8 @@ void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const Dom
 void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
         bool is_complete, uint64_t now_usec);
 void sightings_review_policy(Sightings *all, const Policy *policy);
+/* At any monitor. */
+void sightings_drop_unconfirmed(Sightings *all, const Policy *policy, const Requester *requester);
 /* Before those of a report are added. A pair that has changed since the last report is wrong only if this one shows that again. */
 void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester);
 
@@ -107,7 +117,6 @@ void sightings_review_report(Sightings *all, const Policy *policy, const Request
 typedef struct SightingTarget {
         PolicyDomain domain;
         const char *node; /* that the requester means, or "" */
-        bool by_names; /* this host has translated that node */
         DomainStop stop;
         bool is_from_guest; /* without a node, it means the one that the configuration takes the domain for */
 } SightingTarget;

@@ -101,16 +101,13 @@ static const WorkerRecord *find_by_mac(
         return best && has_twin(t, best, &node->mac) ? NULL : best;
 }
 
-/* A router that answers for a node may be a domain too, but it is no member of that node's cluster. */
+/* The kernel knows which domain has sent a request over its channel. */
+static bool is_requester(const Testimony *t, const ReportedNode *node) {
+        return node->sign == NODE_SIGN_SELF && t->requester->uuid[0];
+}
+
 static const WorkerRecord *find_seen(const Testimony *t, const NodeNames *names, const ReportedNode *node) {
-        if (node->sign == NODE_SIGN_SELF && t->requester->uuid[0])
-                return find_running(t, t->requester->uuid);
-        const WorkerRecord *d = find_by_mac(t, names, node);
-        if (!d || node->sign != NODE_SIGN_NEIGHBOR)
-                return d;
-        const PolicyDomain domain = domain_of(d);
-        NodeNames common = *names;
-        return node_names_narrow(&common, &domain) ? d : NULL;
+        return is_requester(t, node) ? find_running(t, t->requester->uuid) : find_by_mac(t, names, node);
 }
 
 /* Of its definitions on several hosts, the one that runs, or else the one that was looked up and has stopped last. */
@@ -156,11 +153,22 @@ static Cluster find_cluster(const Testimony *t) {
         return cluster;
 }
 
-/* With the same MAC address, the answer may have been the paired domain's own. */
+/* The node has run at that time or later. */
+static uint64_t time_of_life(const Testimony *t, const ReportedNode *node) {
+        return t->usec - node->age_sec * USEC_PER_SEC;
+}
+
+/* A domain that answers ARP for the nodes behind it has several cards, and is no member of their groups. */
+static bool may_be_router(const Cluster *cluster, const ReportedNode *node, const WorkerRecord *seen) {
+        NodeNames common = cluster->names;
+
+        return node->sign != NODE_SIGN_SELF && !mac_is_zero(&seen->macs[1]) && !narrow_to(&common, seen);
+}
+
+/* With the same MAC address, the packets may have been the paired domain's own. */
 static bool is_other_domain(
         const Testimony *t, const ReportedNode *node, const WorkerRecord *seen, const WorkerRecord *paired) {
-        if (was_stopped_at(&t->stops[paired - t->domains], t->usec) ||
-                (node->sign == NODE_SIGN_SELF && t->requester->uuid[0]))
+        if (was_stopped_at(&t->stops[paired - t->domains], time_of_life(t, node)) || is_requester(t, node))
                 return true;
         return mac_is_zero(&paired->macs[0]) ? may_fence(t, seen) : !has_mac(paired, &node->mac);
 }
@@ -175,6 +183,8 @@ static Sighting judge_paired(
         if (!paired || (seen && is_paired(t, &cluster.names, seen, node->name)))
                 return (Sighting){};
         const PolicyDomain domain = domain_of(paired);
+        if (seen && may_be_router(&cluster, node, seen))
+                seen = NULL;
         if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired)) {
                 Sighting s = sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec);
 
@@ -182,8 +192,12 @@ static Sighting judge_paired(
                 COPY_STRING(s.other_uuid, seen->uuid);
                 return s;
         }
-        if (has_mac(paired, &node->mac) || (node->sign != NODE_SIGN_NEIGHBOR && cluster.is_certain))
-                return sighting_of_life(&domain, node->name, &t->stops[paired - t->domains], t->usec);
+        /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
+        if (paired->saved && node->sign != NODE_SIGN_SELF)
+                return (Sighting){};
+        if (has_mac(paired, &node->mac) || cluster.is_certain)
+                return sighting_of_life(
+                        &domain, node->name, &t->stops[paired - t->domains], time_of_life(t, node));
         return (Sighting){};
 }
 
@@ -201,7 +215,7 @@ int testimony_judge(const Testimony *t, Sightings *ret) {
                 const WorkerRecord *seen = find_seen(t, &cluster.names, node);
 
                 r = append(t, judge_paired(t, cluster, node, seen), ret);
-                if (r < 0 || !seen || !may_fence(t, seen))
+                if (r < 0 || !seen || !may_fence(t, seen) || may_be_router(&cluster, node, seen))
                         continue;
                 const PolicyDomain domain = domain_of(seen);
                 r = append(t, sighting_new(SIGHTING_IS_NODE, &domain, node->name, t->usec), ret);

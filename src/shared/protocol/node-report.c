@@ -22,6 +22,24 @@ bool node_report_takes_name(const char *name) {
         return name[0] && strlen(name) <= EXTENSION_NODE_MAX;
 }
 
+/* The Nth capital stands for N * N seconds. */
+static char letter_of(const ReportedNode *node) {
+        unsigned n = 1;
+
+        assert(node->age_sec <= NODE_REPORT_AGE_MAX);
+        while (n * n < node->age_sec)
+                n++;
+        return node->sign == NODE_SIGN_SELF ? 's' : (char) ('A' + n - 1);
+}
+
+static bool take_letter(char letter, ReportedNode *node) {
+        unsigned n = letter >= 'A' && letter <= 'Z' ? (unsigned) (letter - 'A') + 1 : 0;
+
+        node->sign = letter == 's' ? NODE_SIGN_SELF : NODE_SIGN_MEMBER;
+        node->age_sec = n * n;
+        return letter == 's' || n > 0;
+}
+
 void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SIZE]) {
         size_t n = 0;
 
@@ -32,12 +50,12 @@ void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SI
 
                 assert(node_report_takes_name(node->name));
                 n += (size_t) snprintf(ret + n, NODE_REPORT_SIZE - n, "%c%02x%02x%02x%02x%02x%02x%s,",
-                        (char) node->sign, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], node->name);
+                        letter_of(node), mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], node->name);
         }
 }
 
 static bool parse_entry(const char *entry, size_t size, ReportedNode *ret) {
-        ReportedNode node = { (NodeSign) entry[0] };
+        ReportedNode node = {};
 
         if (size <= NAME_AT || size >= NODE_REPORT_ENTRY_MAX ||
                 !extension_decode_hex(entry + 1, node.mac.ether_addr_octet, ETH_ALEN))
@@ -53,8 +71,7 @@ static bool is_new(const NodeReport *report, const ReportedNode *node) {
         for (size_t i = 0; i < report->n; i++)
                 if (strcasecmp(report->nodes[i].name, node->name) == 0)
                         return false;
-        return node->sign == NODE_SIGN_NEIGHBOR || node->sign == NODE_SIGN_DIRECT ||
-               node->sign == NODE_SIGN_SELF;
+        return true;
 }
 
 NodeReport node_report_parse(const char *text) {
@@ -64,7 +81,7 @@ NodeReport node_report_parse(const char *text) {
         for (const char *end; report.n < NODE_REPORT_NODES_MAX && (end = strchr(text, ',')) &&
                               parse_entry(text, (size_t) (end - text), &node);
                 text = end + 1)
-                if (is_new(&report, &node))
+                if (take_letter(*text, &node) && is_new(&report, &node))
                         report.nodes[report.n++] = node;
         return report;
 }

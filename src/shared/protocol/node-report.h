@@ -13,17 +13,17 @@ enum {
         NODE_REPORT_SIZE = NODE_REPORT_NODES_MAX * NODE_REPORT_ENTRY_MAX + 1, /* of the text, with its NUL */
 };
 
-/* The values are the letters on the wire. */
 typedef enum NodeSign {
-        NODE_SIGN_NEIGHBOR = 'n', /* ARP or neighbor discovery was answered, perhaps by a proxy */
-        NODE_SIGN_DIRECT =
-                'd', /* and a ping that no router would have forwarded, and the node is in the cluster */
-        NODE_SIGN_SELF = 's', /* it is the agent's own node */
+        NODE_SIGN_MEMBER = 0, /* the agent's corosync has heard it */
+        NODE_SIGN_SELF, /* it is the agent's own node */
 } NodeSign;
+
+enum { NODE_REPORT_AGE_MAX = 26 * 26 }; /* seconds */
 
 typedef struct ReportedNode {
         NodeSign sign;
-        struct ether_addr mac; /* zero if the agent does not know its own */
+        struct ether_addr mac; /* zero if the agent does not know it */
+        unsigned age_sec; /* it was alive at most this long before the report. The text rounds it up */
         char name[EXTENSION_NODE_MAX + 1];
 } ReportedNode;
 

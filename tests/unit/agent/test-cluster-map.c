@@ -41,3 +41,43 @@ Test(cluster_map, nodes_beyond_the_limit_are_left_out) {
 
         cr_expect_eq(cluster_map_parse(text).n, 0);
 }
+
+Test(cluster_map, the_names_of_pacemaker_replace_those_of_corosync) {
+        char text[] =
+                "nodelist.node.0.name (str) = reloaded\nnodelist.node.0.nodeid (u32) = 7\nnodelist.node.1.nodeid (u32) = 2\n"
+                "nodelist.node.2.name (str) = new\nnodelist.node.2.nodeid (u32) = 3\n",
+             names[] = "remote1 remote1 member\n2 node2 lost\n3  lost\n7 node1 member\n";
+        ClusterMap map = cluster_map_parse(text);
+
+        cluster_map_take_names(&map, names);
+        cr_expect_str_eq(map.nodes[0].name, "node1");
+        cr_expect_str_eq(map.nodes[1].name, "node2");
+        cr_expect_str_empty(map.nodes[2].name);
+}
+
+static ClusterMap with_statistics(const char *lines) {
+        char text[] =
+                "nodelist.node.0.nodeid (u32) = 2\nnodelist.node.0.ring0_addr (str) = 10.0.0.2\nruntime.config.totem.token (u32) = 3000\n";
+        _cleanup_free_ char *copy = strdup(lines);
+        ClusterMap map = cluster_map_parse(text);
+
+        cluster_map_take_statistics(&map, copy);
+        return map;
+}
+
+Test(cluster_map, the_members_count_as_heard_only_while_the_token_circulates) {
+        cr_expect_eq(with_statistics(TOKEN_STATISTIC " (u64) = 600\n").age_sec, 6);
+        cr_expect_eq(with_statistics(TOKEN_STATISTIC " (u64) = 8589935157\n").age_sec, 6, "after 99 days");
+        cr_expect_eq(with_statistics(TOKEN_STATISTIC " (u64) = 1500\n").age_sec, 0);
+        cr_expect_eq(with_statistics("").age_sec, 0);
+}
+
+Test(cluster_map, a_node_has_no_address_on_a_link_that_is_down) {
+        const ClusterMap
+                up = with_statistics(
+                        "stats.knet.node2.link0.connected (u8) = 1\nstats.knet.node2.link1.connected (u8) = 0\n"),
+                down = with_statistics("stats.knet.node2.link0.connected (u8) = 0\n");
+
+        cr_expect_eq(up.nodes[0].address.any.sa_family, AF_INET);
+        cr_expect_eq(down.nodes[0].address.any.sa_family, AF_UNSPEC);
+}

@@ -113,15 +113,11 @@ Test(guest, a_stored_group_gives_its_members_the_same_node_names) {
         cr_expect(target.is_member && streq(target.text, "web2"));
 }
 
-Test(guest, a_report_keeps_its_text) {
-        NodeReport report = { 3, { { NODE_SIGN_SELF, .name = "node1" },
-                                         { NODE_SIGN_DIRECT, { { 0x52, 0x54, 0, 0, 0, 2 } }, "node2" },
-                                         { NODE_SIGN_NEIGHBOR, { { 0x52, 0x54, 0, 0, 0, 3 } }, "node3" } } };
-        char text[NODE_REPORT_SIZE];
+Test(guest, of_a_report_of_0_9_0_only_the_own_node_counts) {
+        char text[NODE_REPORT_SIZE] = "";
 
-        for (int pass = 0; pass < 2; pass++) {
-                node_report_format(&report, text);
-                golden_expect_text("guest-extensions/report-text", text);
-                report = node_report_parse(text);
-        }
+        golden_read("guest-extensions/report-text", text, sizeof(text));
+        const NodeReport report = node_report_parse(text);
+        node_report_format(&report, text);
+        cr_expect_str_eq(text, "s000000000000node1,");
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The stored objections of the witnesses stay in force. */
+/* The stored objections of the witnesses stay in force until a monitor. */
 
 #include "golden.h"
 
@@ -16,12 +16,12 @@ Test(sightings, each_kind_keeps_its_fields) {
         sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
         cr_assert_eq(all.n, 4);
         const Sighting *is = &all.list[0], *is_not = &all.list[1], *elsewhere = &all.list[2];
-        cr_expect(is->kind == SIGHTING_IS_NODE && is->by_names && is->is_kept);
+        cr_expect(is->kind == SIGHTING_IS_NODE && is->by_names && is->life == SIGHTING_UNCONFIRMED);
         cr_expect(streq(is->node, "node2.example.com") && streq(is->name, "my vm"));
         cr_expect(is_not->kind == SIGHTING_NOT_NODE && streq(is_not->node, "node3"));
         cr_expect(streq(is_not->labels, "web") && streq(is_not->other_name, "web3-new"));
         cr_expect(elsewhere->kind == SIGHTING_ELSEWHERE && elsewhere->usec == 900 * USEC_PER_SEC);
-        cr_expect(all.list[3].kind == SIGHTING_IS_NODE && !all.list[3].is_kept);
+        cr_expect(all.list[3].kind == SIGHTING_IS_NODE && all.list[3].life == SIGHTING_EXPIRES);
         cr_expect_str_eq(elsewhere->uuid, "00000000-0000-4000-8000-000000000001");
 
         _cleanup_free_ char *text = sightings_format(&all);

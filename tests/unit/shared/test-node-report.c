@@ -17,8 +17,8 @@ static NodeReport largest_report(void) {
         for (int i = 0; i < NODE_REPORT_NODES_MAX; i++) {
                 ReportedNode *node = &report.nodes[i];
 
-                *node = (ReportedNode){ i == 0 ? NODE_SIGN_SELF : NODE_SIGN_DIRECT,
-                        { { 0xfe, 0x54, 0, 0xff, 0x0a, (uint8_t) i } } };
+                *node = (ReportedNode){ i == 0 ? NODE_SIGN_SELF : NODE_SIGN_MEMBER,
+                        { { 0xfe, 0x54, 0, 0xff, 0x0a, (uint8_t) i } }, i == 0 ? 0 : 9 };
                 (void) snprintf(node->name, sizeof(node->name), "%0*d", EXTENSION_NODE_MAX, i);
         }
         return report;
@@ -47,17 +47,18 @@ Test(node_report, parsing_keeps_what_is_valid_up_to_the_first_fault) {
                 const char *text, *kept;
         } table[] = {
                 { "", "" },
-                { "s" MAC "a,d" MAC "b,n" MAC "c,", "s" MAC "a,d" MAC "b,n" MAC "c," },
-                { "s" MAC "a,d" MAC "node2", "s" MAC "a," }, /* it may be the beginning of node22 */
-                { "x" MAC "a,d" MAC "b,", "d" MAC "b," }, /* of a later version */
-                { "d" MAC "a,n" MAC "A,d" MAC "b,", "d" MAC "a,d" MAC "b," },
-                { "d" MAC "a,,d" MAC "b,", "d" MAC "a," },
-                { "d" MAC ",d" MAC "b,", "" },
-                { "d525400A1B2C3a,", "" },
-                { "d525400a1b2,d" MAC "b,", "" },
-                { "d" MAC "a b,", "" },
-                { "d" MAC "a\tb,", "" },
-                { "d" MAC "\xc3\xa4,", "" },
+                { "s" MAC "a,C" MAC "b,Z" MAC "c,", "s" MAC "a,C" MAC "b,Z" MAC "c," },
+                { "s" MAC "a,C" MAC "node2", "s" MAC "a," }, /* it may be the beginning of node22 */
+                { "x" MAC "a,C" MAC "b,", "C" MAC "b," }, /* of a later version */
+                { "d" MAC "a,n" MAC "b,s" MAC "c,", "s" MAC "c," }, /* the answers that 0.9.0 reports */
+                { "C" MAC "a,Z" MAC "A,C" MAC "b,", "C" MAC "a,C" MAC "b," },
+                { "C" MAC "a,,C" MAC "b,", "C" MAC "a," },
+                { "C" MAC ",C" MAC "b,", "" },
+                { "C525400A1B2C3a,", "" },
+                { "C525400a1b2,C" MAC "b,", "" },
+                { "C" MAC "a b,", "" },
+                { "C" MAC "a\tb,", "" },
+                { "C" MAC "\xc3\xa4,", "" },
         };
         char text[NODE_REPORT_SIZE];
 
@@ -69,15 +70,25 @@ Test(node_report, parsing_keeps_what_is_valid_up_to_the_first_fault) {
         }
 }
 
+Test(node_report, an_age_is_rounded_up) {
+        for (unsigned age = 1; age <= NODE_REPORT_AGE_MAX; age++) {
+                char text[NODE_REPORT_SIZE];
+
+                node_report_format(&(NodeReport){ 1, { { .age_sec = age, .name = "a" } } }, text);
+                unsigned read = node_report_parse(text).nodes[0].age_sec;
+                cr_expect(read >= age && read < 3 * age, "%u: %u", age, read);
+        }
+}
+
 Test(node_report, names_and_nodes_have_a_limit) {
         const NodeReport largest = largest_report();
         char text[NODE_REPORT_SIZE + NODE_REPORT_ENTRY_MAX];
 
-        (void) snprintf(text, sizeof(text), "d" MAC "%0*d,", EXTENSION_NODE_MAX + 1, 0);
+        (void) snprintf(text, sizeof(text), "C" MAC "%0*d,", EXTENSION_NODE_MAX + 1, 0);
         cr_expect_eq(node_report_parse(text).n, 0);
         node_report_format(&largest, text);
         cr_assert_eq(strlen(text), NODE_REPORT_SIZE - 1);
-        (void) snprintf(text + NODE_REPORT_SIZE - 1, NODE_REPORT_ENTRY_MAX, "d" MAC "more,");
+        (void) snprintf(text + NODE_REPORT_SIZE - 1, NODE_REPORT_ENTRY_MAX, "C" MAC "more,");
         cr_expect_eq(node_report_parse(text).n, NODE_REPORT_NODES_MAX);
 }
 

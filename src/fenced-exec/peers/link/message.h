@@ -98,6 +98,7 @@ enum {
         PEER_TAG_SIGHTINGS = 12,
         PEER_TAG_RESTART = 13,
         PEER_TAG_EVENT = 14,
+        PEER_TAG_FIRST_HAND = 15,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */

@@ -7,11 +7,11 @@
 #include "request/sightings-store.h"
 
 /* Entries of a report. The number is the last digit of the MAC address. */
-#define SELF(mac, node)     "s52540000000" #mac node ","
-#define DIRECT(mac, node)   "d52540000000" #mac node ","
-#define NEIGHBOR(mac, node) "n52540000000" #mac node ","
-#define NODE1               SELF(1, "node1")
-#define ALL                 NODE1 DIRECT(2, "node2") DIRECT(3, "node3")
+#define SELF(mac, node)   "s52540000000" #mac node ","
+#define MEMBER(mac, node) "C52540000000" #mac node "," /* it was alive within nine seconds */
+#define ROUTED(node)      "C000000000000" node ","
+#define NODE1             SELF(1, "node1")
+#define ALL               NODE1 MEMBER(2, "node2") MEMBER(3, "node3")
 
 #define WEB       "Sources=key:web\nMembers=web1 web2 web3\n"
 #define RIGHT     WEB "Nodes=web1=node1 web2=node2 web3=node3"
@@ -121,6 +121,7 @@ static bool monitor_passes_since(const char *text, uint64_t usec) {
                 } else
                         memset(listed[i].macs, 0, sizeof(listed[i].macs));
         }
+        sightings_drop_unconfirmed(&sightings, policy, &requester);
         cr_assert_eq(testimony_judge(&t, &found), 0);
         if (found.n > 0)
                 sightings_review_report(&sightings, policy, &requester);
@@ -152,7 +153,7 @@ static void restart_executor(void) {
 /* To a request for the node that leads to the domain; "" if there is none. */
 static const char *objection(const char *node, const char *name) {
         static char text[SIGHTING_TEXT_SIZE];
-        const SightingTarget target = { domain_of(name), node, by_names, stops[find(name)] };
+        const SightingTarget target = { domain_of(name), node, stops[find(name)] };
         const Sighting *s = sightings_object(&sightings, &target, now);
 
         if (!s)
@@ -188,46 +189,45 @@ Test(sightings, what_one_report_shows) {
                 const char *objection; /* to a request for node2 that leads to web2, or NULL */
         } table[] = {
                 { "all agree", RIGHT, ALL },
-                { "in another case", RIGHT, NODE1 DIRECT(2, "NODE2") },
+                { "in another case", RIGHT, NODE1 MEMBER(2, "NODE2") },
                 { "no report", EXCHANGED, "" },
                 { "no report, and a stopped guest", RIGHT, "", true },
-                { "a crashed guest", RIGHT, NODE1 DIRECT(3, "node3"), true },
+                { "a crashed guest", RIGHT, NODE1 MEMBER(3, "node3"), true },
                 { "behind a router", RIGHT, NODE1, true },
-                { "a bond or a bridge in the guest", RIGHT, NODE1 DIRECT(9, "node2") },
+                { "a bond or a bridge in the guest", RIGHT, NODE1 MEMBER(9, "node2") },
                 { "the agent does not know its address", RIGHT, "s000000000000node2," },
-                { "a physical node", RIGHT, NODE1 DIRECT(9, "metal"), true },
-                { "a proxy", RIGHT, NODE1 NEIGHBOR(9, "node2"), true },
-                { "a proxy that is a domain", RIGHT, NODE1 NEIGHBOR(9, "node2"), false, 9 },
-                { "the same for a crashed guest", RIGHT, NODE1 NEIGHBOR(9, "node2"), true, 9 },
+                { "a physical node", RIGHT, NODE1 MEMBER(9, "metal"), true },
+                { "a proxy", RIGHT, NODE1 MEMBER(9, "node2") },
+                { "the same for a crashed guest", RIGHT, NODE1 ROUTED("node3"), true },
+                { "the answers that 0.9.0 reports", RIGHT, NODE1 "n525400000002node2,d525400000002node3,",
+                        true },
                 { "a running twin on another network", RIGHT, ALL, false, 2 },
 
-                { "exchanged guests", RIGHT, NODE1 DIRECT(3, "node2") DIRECT(2, "node3"), false, 0,
+                { "exchanged guests", RIGHT, NODE1 MEMBER(3, "node2") MEMBER(2, "node3"), false, 0,
                         "the node node2 is the domain web3, not web2" },
-                { "the same without pings", RIGHT, NODE1 NEIGHBOR(3, "node2"), false, 0,
-                        "the node node2 is the domain web3, not web2" },
-                { "the same while node2 is silent", RIGHT, NODE1 DIRECT(2, "node3"), false, 0,
+                { "the same while node2 is silent", RIGHT, NODE1 MEMBER(2, "node3"), false, 0,
                         "the domain web2 is the node node3" },
-                { "the same while node3 is off", RIGHT, NODE1 DIRECT(3, "node2"), true, 0,
+                { "the same while node3 is off", RIGHT, NODE1 MEMBER(3, "node2"), true, 0,
                         "the node node2 is the domain web3, not web2" },
-                { "a wrong name", RIGHT, NODE1 DIRECT(2, "second"), false, 0,
+                { "a wrong name", RIGHT, NODE1 MEMBER(2, "second"), false, 0,
                         "the domain web2 is the node second" },
-                { "a full name", RIGHT, NODE1 DIRECT(2, "node2.example.com"), false, 0,
+                { "a full name", RIGHT, NODE1 MEMBER(2, "node2.example.com"), false, 0,
                         "the domain web2 is the node node2.example.com" },
-                { "no pair", WEB, DIRECT(2, "second"), false, 0, "the domain web2 is the node second" },
-                { "a clone", RIGHT, NODE1 DIRECT(9, "node2"), true, 9,
+                { "no pair", WEB, MEMBER(2, "second"), false, 0, "the domain web2 is the node second" },
+                { "a clone", RIGHT, NODE1 MEMBER(9, "node2"), true, 9,
                         "the node node2 is the domain other, not web2" },
-                { "a clone beside its running original", RIGHT, NODE1 DIRECT(9, "node2"), false, 9,
+                { "a clone beside its running original", RIGHT, NODE1 MEMBER(9, "node2"), false, 9,
                         "the node node2 is the domain other, not web2" },
                 { "a clone that asks", RIGHT, SELF(9, "node2"), true, 9,
                         "the node node2 is the domain other, not web2" },
                 { "a clone with the same address", RIGHT, ALL, true, 2,
                         "the node node2 is the domain other, not web2" },
-                { "the same without pings", RIGHT, NODE1 NEIGHBOR(2, "node2"), true, 2,
-                        "the node node2 has answered while the domain web2 was stopped" },
-                { "an old copy", RIGHT, ALL, true, 0, "has answered while the domain web2 was stopped" },
-                { "the same without pings", RIGHT, NODE1 NEIGHBOR(2, "node2"), true, 0, "has answered" },
-                { "the same with a new address", RIGHT, NODE1 DIRECT(9, "node2"), true, 0, "has answered" },
-                { "the same when the copy asks", RIGHT, SELF(9, "node2"), true, 0, "has answered" },
+                { "an old copy", RIGHT, ALL, true, 0,
+                        "was in the cluster while the domain web2 was stopped" },
+                { "the same with a new address", RIGHT, NODE1 MEMBER(9, "node2"), true, 0,
+                        "was in the cluster" },
+                { "the same behind a router", RIGHT, NODE1 ROUTED("node2"), true, 0, "was in the cluster" },
+                { "the same when the copy asks", RIGHT, SELF(9, "node2"), true, 0, "was in the cluster" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -265,19 +265,19 @@ Test(sightings, an_old_copy_is_refused_whatever_the_request_calls_it) {
         cr_expect_not(monitor_passes(""));
 }
 
-Test(sightings, a_wrong_map_is_refused_but_a_request_by_the_name_of_the_domain_is_not) {
+Test(sightings, a_wrong_map_is_refused_and_so_is_a_wrong_name_without_a_map) {
         by_names = false;
         configure(WEB);
         cr_expect(monitor_passes(ALL));
         expect_refused("node2", "web3", "the domain web3 is the node node3");
         expect_allowed("node3", "web3");
-        expect_allowed("web3", "web3");
+        expect_refused("web3", "web3", "the domain web3 is the node node3");
         expect_allowed("", "web3");
 }
 
 Test(sightings, a_map_may_have_the_full_names) {
         by_names = false;
-        cr_expect(monitor_passes(SELF(1, "node1.example.com") DIRECT(2, "node2.example.com")));
+        cr_expect(monitor_passes(SELF(1, "node1.example.com") MEMBER(2, "node2.example.com")));
         expect_allowed("node2.example.com", "web2");
 }
 
@@ -291,6 +291,31 @@ Test(sightings, a_guest_may_crash_just_after_it_has_answered) {
         pass(30); /* the rest of the report is slow */
         cr_expect(monitor_passes_since(ALL, opened_usec));
         expect_allowed("node2", "web2");
+}
+
+Test(sightings, corosync_may_not_have_noticed_the_crash_yet) {
+        stop("web2");
+        pass(11);
+        cr_expect(monitor_passes(ALL));
+        pass(1);
+        cr_expect_not(monitor_passes(ALL));
+}
+
+Test(sightings, a_guest_that_resumes_first_remembers_the_other_as_a_member) {
+        stop("web2");
+        domains[find("web2")].saved = true;
+        pass(600);
+        cr_expect(monitor_passes(ALL));
+}
+
+Test(sightings, a_stranger_with_two_cards_may_be_a_router) {
+        create("other", 9);
+        domains[find("other")].macs[1].ether_addr_octet[0] = 2;
+        cr_expect(monitor_passes(NODE1 MEMBER(9, "node2")));
+        stop("web2");
+        pass(60);
+        cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
+        expect_refused("node2", "web2", "was in the cluster");
 }
 
 Test(sightings, its_twin_on_another_network_is_then_no_clone) {
@@ -341,7 +366,7 @@ Test(sightings, two_labs_with_a_key_each_may_have_the_same_names_and_addresses) 
         cr_expect(monitor_passes(ALL));
         stop("web2");
         pass(60);
-        cr_expect(monitor_passes(NODE1 DIRECT(3, "node3")));
+        cr_expect(monitor_passes(NODE1 MEMBER(3, "node3")));
         requester = (Requester){ .key = "lab" };
         cr_expect(monitor_passes(ALL));
         expect_allowed("node2", "web2");
@@ -359,15 +384,6 @@ Test(sightings, so_may_two_labs_with_one_key_and_maps) {
         expect_allowed("node2", "lab2");
 }
 
-Test(sightings, so_may_two_labs_with_one_key_and_maps_that_drop_pings) {
-        by_names = false;
-        create_lab(LAB "Sources=key:web");
-        stop("web2");
-        pass(60);
-        cr_expect(monitor_passes(NODE1 NEIGHBOR(2, "node2") NEIGHBOR(3, "node3"))); /* from lab1 */
-        expect_allowed("node2", "web2");
-}
-
 Test(sightings, so_may_two_labs_with_one_key_and_maps_if_a_guest_crashes_after_its_answer) {
         by_names = false;
         create_lab(LAB "Sources=key:web");
@@ -381,7 +397,7 @@ Test(sightings, so_may_two_labs_with_one_key_and_maps_if_a_guest_crashes_after_i
 Test(sightings, two_labs_with_one_key_and_maps_may_have_the_same_addresses_and_other_names) {
         by_names = false;
         create_lab("Members=lab1 lab2 lab3\nSources=key:web");
-        cr_expect(monitor_passes(SELF(1, "test1") DIRECT(2, "test2"))); /* from lab1 */
+        cr_expect(monitor_passes(SELF(1, "test1") MEMBER(2, "test2"))); /* from lab1 */
         expect_allowed("node2", "web2");
         expect_allowed("test2", "lab2");
 }
@@ -413,7 +429,7 @@ Test(sightings, a_requester_that_may_not_fence_the_domain_causes_none) {
         requester = (Requester){ .key = "db" };
         for (size_t i = 0; i < ELEMENTSOF(others); i++) {
                 configure_two(RIGHT, others[i]);
-                cr_expect(monitor_passes(DIRECT(3, "node2") DIRECT(1, "node3")));
+                cr_expect(monitor_passes(MEMBER(3, "node2") MEMBER(1, "node3")));
                 cr_expect(monitor_passes(ALL));
                 cr_expect_eq(sightings.n, 0);
         }
@@ -430,15 +446,15 @@ Test(sightings, nor_does_it_through_a_peer) {
         expect_allowed("node2", "web2");
         cr_expect_eq(sightings_add(&sightings, policy, &requester, &s), 1);
         cr_expect_eq(sightings_add(&sightings, policy, &requester, &s), 0, "it is new only once");
-        expect_refused("node2", "web2", "has answered");
+        expect_refused("node2", "web2", "was in the cluster");
 }
 
 Test(sightings, it_ends_none_and_its_monitor_passes) {
         create("db1", 7);
         configure_two(EXCHANGED, "Sources=key:db\nMembers=db1\nNodes=db1=node3");
-        cr_expect_not(monitor_passes(NODE1 DIRECT(3, "node3")));
+        cr_expect_not(monitor_passes(NODE1 MEMBER(3, "node3")));
         requester = (Requester){ .key = "db" };
-        cr_expect(monitor_passes(SELF(7, "node3") DIRECT(3, "node2")));
+        cr_expect(monitor_passes(SELF(7, "node3") MEMBER(3, "node2")));
         expect_refused("node2", "web3", "the domain web3 is the node node3");
         expect_refused("node3", "web2", "the node node3 is the domain web3, not web2");
 }
@@ -454,7 +470,7 @@ static void see_clone(void) {
         stop("web2");
         create("clone", 9);
         pass(60);
-        cr_assert_not(monitor_passes(NODE1 DIRECT(9, "node2")));
+        cr_assert_not(monitor_passes(NODE1 MEMBER(9, "node2")));
 }
 
 static void see_old_copy(void) {
@@ -474,7 +490,7 @@ static void wait_for_fence(void) {
 }
 
 Test(sightings, a_wrong_pair_outlasts_the_crash) {
-        cr_assert_not(monitor_passes(NODE1 DIRECT(3, "node2") DIRECT(2, "node3")));
+        cr_assert_not(monitor_passes(NODE1 MEMBER(3, "node2") MEMBER(2, "node3")));
         stop("web3");
         wait_for_fence();
         expect_refused("node2", "web2", "the cluster has shown");
@@ -484,7 +500,7 @@ Test(sightings, a_wrong_pair_outlasts_the_crash) {
 Test(sightings, a_wrong_pair_outlasts_the_crash_although_the_other_guest_has_started) {
         stop("web2");
         pass(60);
-        cr_assert_not(monitor_passes(NODE1 DIRECT(3, "node2")));
+        cr_assert_not(monitor_passes(NODE1 MEMBER(3, "node2")));
         start("web2");
         stop("web3");
         wait_for_fence();
@@ -501,7 +517,20 @@ Test(sightings, a_clone_outlasts_its_crash) {
 Test(sightings, an_old_copy_outlasts_the_silence_of_its_guest) {
         see_old_copy();
         wait_for_fence();
-        expect_refused("node2", "web2", "has answered");
+        expect_refused("node2", "web2", "was in the cluster");
+}
+
+Test(sightings, one_of_0_9_0_ends_with_a_monitor_that_does_not_confirm_it) {
+        see_old_copy();
+        for (int is_confirmed = 1; is_confirmed >= 0; is_confirmed--) {
+                for (size_t i = 0; i < sightings.n; i++)
+                        if (sightings.list[i].life == SIGHTING_KEPT)
+                                sightings.list[i].life = SIGHTING_UNCONFIRMED;
+                restart_executor();
+                expect_refused("node2", "web2", "was in the cluster");
+                cr_expect_eq(monitor_passes(is_confirmed ? ALL : ""), !is_confirmed);
+                cr_expect_eq(monitor_passes(NODE1), !is_confirmed);
+        }
 }
 
 Test(sightings, a_wrong_pair_ends_with_its_correction) {
@@ -523,14 +552,14 @@ Test(sightings, so_does_what_it_has_made_of_a_crash_after_an_answer) {
         stop("web3");
         pass(60);
         stop("web2");
-        cr_assert_not(monitor_passes(NODE1 DIRECT(2, "node2")));
+        cr_assert_not(monitor_passes(NODE1 MEMBER(2, "node2")));
         configure(RIGHT);
         expect_allowed("node3", "web3");
 }
 
 Test(sightings, a_wrong_pair_ends_when_the_guests_change_their_names) {
         see_exchange();
-        cr_expect(monitor_passes(NODE1 DIRECT(2, "node3") DIRECT(3, "node2")));
+        cr_expect(monitor_passes(NODE1 MEMBER(2, "node3") MEMBER(3, "node2")));
         expect_allowed("node3", "web2");
         expect_allowed("node2", "web3");
 }
@@ -538,7 +567,7 @@ Test(sightings, a_wrong_pair_ends_when_the_guests_change_their_names) {
 Test(sightings, a_clone_ends_when_it_gets_the_pair) {
         see_clone();
         configure(WEB "Members=clone\nNodes=web1=node1 clone=node2 web3=node3");
-        cr_expect(monitor_passes(NODE1 DIRECT(9, "node2")));
+        cr_expect(monitor_passes(NODE1 MEMBER(9, "node2")));
         expect_allowed("node2", "clone");
 }
 
@@ -666,7 +695,7 @@ Test(sightings, a_member_gets_its_new_node_before_that_has_joined) {
         cr_assert(monitor_passes(ALL));
         configure(WEB "Nodes=web1=node1 web2=node2 web3=node4");
         expect_refused("node4", "web3", "the domain web3 is the node node3");
-        cr_expect(monitor_passes(NODE1 DIRECT(2, "node2")));
+        cr_expect(monitor_passes(NODE1 MEMBER(2, "node2")));
         expect_allowed("node4", "web3");
 }
 
@@ -674,7 +703,7 @@ Test(sightings, a_domain_that_loses_its_label_is_forgotten) {
         configure(WEB "Members=metadata:web\nNodes=web1=node1 web2=node2 web3=node3");
         create("web4", 4);
         COPY_STRING(domains[find("web4")].labels, "web");
-        cr_assert_not(monitor_passes(ALL DIRECT(4, "node4")));
+        cr_assert_not(monitor_passes(ALL MEMBER(4, "node4")));
         COPY_STRING(domains[find("web4")].labels, "");
         cr_expect(monitor_passes(ALL));
 }
