@@ -10,6 +10,7 @@
 #                                    routed        libvirt's routed network, with br_netfilter
 #                                    firewalld     libvirt's NAT network in firewalld's zone libvirt, with port 1229 opened
 #                                    ovs           Open vSwitch, with its datapath in user space
+#                                    ovn           OVN with its defaults, on that. Each card needs ovn_port HOST DOMAIN ADDRESS first
 #                                    macvtap       macvtap, and a macvlan device for the host
 #                                    router        a bridge without an address, from which a router leads to the host. No multicast
 #   $network_host                  the host's address as its guests see it. Except with "router", that is on its interface lan
@@ -64,6 +65,27 @@ network_ovs() {
                 systemd-run -q ovsdb-server /run/ovs.db --remote=punix:/run/openvswitch/db.sock; ovs-vsctl --retry --no-wait init
                 systemd-run -q ovs-vswitchd; ovs-vsctl add-br lan -- set bridge lan datapath_type=netdev
                 ip addr add 10.99.0.1/24 dev lan; ip link set lan up'
+}
+
+# shellcheck disable=SC2016 # the host expands them
+network_ovn() {
+        network_ovs "$1" && host "$1" sh -ec 'mkdir -p /run/ovn /var/log/ovn
+                for db in nb sb; do
+                        ovsdb-tool create /run/ovn/$db.db /usr/share/ovn/ovn-$db.ovsschema
+                        systemd-run -q ovsdb-server /run/ovn/$db.db --remote=punix:/run/ovn/ovn${db}_db.sock
+                done
+                ovs-vsctl set open . external_ids:system-id=host external_ids:ovn-remote=unix:/run/ovn/ovnsb_db.sock \
+                        external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=127.0.0.1 external_ids:ovn-bridge-datapath-type=netdev
+                ovs-vsctl add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure
+                systemd-run -q ovn-northd; systemd-run -q ovn-controller' && wait_until 60 host "$1" ovn-nbctl ls-add lan
+}
+
+ovn_port() {
+        local port
+        port=$(guest_uuid "port of $2")
+        card_source="<source bridge='br-int'/><virtualport type='openvswitch'><parameters interfaceid='$port'/></virtualport>"
+        card_source+="<driver name='qemu'><host csum='off'/></driver>"
+        host "$1" ovn-nbctl lsp-add lan "$port" -- lsp-set-addresses "$port" "$(guest_mac "$2") $3" || die "OVN takes no port for $2"
 }
 
 network_macvtap() {

@@ -19,6 +19,9 @@
 #   node_corosync NODE NAME=ADDRESS...   starts corosync there, with the file that node_corosync_conf NAME=ADDRESS... prints
 #   namespace_corosync NODE OTHER  runs corosync in a namespace, with the file of the node OTHER. $! is its PID
 #   await_member NODE ID           waits until the corosync of NODE has that node ID as a member
+#   nodes_join NODE N...           runs the corosync of NODE's cluster on these nodes of web_up, too, and waits for them
+#   await_members NODE N...        waits until its corosync hears these nodes
+#   outlast_token                  waits until a stop is older than what corosync may have heard
 #   nodes_pacemaker N...           starts corosync and Pacemaker on these nodes of web_up, and waits for the cluster
 #   boot_again NAME                boots a host or a node once it has lost its power
 #   node_rejoin N NUMBER           boots nodeN after its loss of power, and waits until that many nodes are online
@@ -188,7 +191,7 @@ node_list() {
 
 node_corosync_conf() {
         local pair id=0
-        printf '%s\n' 'totem {' 'version: 2' 'cluster_name: web' 'transport: udpu' 'token: 5000' '}' 'nodelist {'
+        printf '%s\n' 'totem {' 'version: 2' 'cluster_name: web' "transport: ${node_transport:-udpu}" "token: ${node_token:-5000}" '}' 'nodelist {'
         for pair; do
                 printf '%s\n' 'node {' "name: ${pair%=*}" "nodeid: $((++id))" "ring0_addr: ${pair#*=}" '}'
         done
@@ -202,14 +205,53 @@ node_corosync() {
 }
 
 namespace_corosync() {
+        local pid
+        if pid=$(cat "$scratch/corosync-$1.pid" 2>/dev/null) && grep -qsF "$scratch/corosync-$1.conf" "/proc/$pid/cmdline"; then
+                kill -KILL "$pid"
+                wait "$pid"
+        fi 2>/dev/null
+        in_node "$1" ip link set lo up # a node that is alone sends the token to itself
         cp "$(root_of "$2")/etc/corosync/corosync.conf" "$scratch/corosync-$1.conf"
         # shellcheck disable=SC2016
         nsenter --net="/run/netns/$LAB_TAG-$1" unshare --mount sh -ec 'for dir in /run /dev/shm /var/lib/corosync; do mount -t tmpfs tmpfs $dir; done
                 exec corosync -f -c "$0"' "$scratch/corosync-$1.conf" &>"$scratch/corosync-$1.log" &
+        echo $! >"$scratch/corosync-$1.pid"
 }
 
 await_member() {
         wait_until 60 host "$1" sh -c "corosync-cmapctl -g runtime.members.$2.status | grep -q joined" || die "the node $2 does not join $1"
+}
+
+nodes_join() {
+        local n
+        for n in "${@:2}"; do
+                if [ -e "$scratch/namespace-node$n" ]; then
+                        namespace_corosync "node$n" "$1"
+                else
+                        put "node$n" /etc/corosync/corosync.conf <"$(root_of "$1")/etc/corosync/corosync.conf"
+                        host "node$n" systemctl restart corosync || die "corosync does not start on node$n"
+                fi
+        done
+        await_members "$@"
+}
+
+# A node stays a member for a while after it has fallen silent, and the statistics are up to 1.5 s old.
+# shellcheck disable=SC2016 # the node expands them
+hears() { # NODE ID...
+        host "$1" sh -ec 'sleep 2
+                since=$(corosync-cmapctl -m stats -g stats.srp.time_since_token_last_received)
+                [ $((${since##* } & 0xffffffff)) -lt $0 ]
+                for id; do corosync-cmapctl -g runtime.members.$id.status | grep -q joined; done' $((${node_token:-5000} / 3)) "${@:2}"
+}
+
+await_members() {
+        wait_until 180 eval "hears $* && hears $*" && return
+        tail -n 20 "$scratch"/corosync-*.log >&2
+        die "the corosync of $1 does not hear the nodes ${*:2}"
+}
+
+outlast_token() {
+        sleep 19 # the report rounds the age of a member up to 16 s
 }
 
 nodes_pacemaker() {

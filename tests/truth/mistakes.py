@@ -20,7 +20,8 @@ from sites import RECOVERS, wait_for
 KINDS = 'exchange', 'clone', 'old_copy'
 TIMEOUT = 60        # seconds, of a request
 BOOTS = 300         # seconds
-MARGIN = 3          # seconds after a stop from which a sign of life counts
+MARGIN = 3          # seconds
+TOKEN = 19          # seconds after a stop from which a member of corosync counts as alive
 P_RESTART = 0.5     # probability that an executor is restarted between the monitor and the requests
 P_KEEP_CLONE = 0.5  # probability that the cure gives the pair to the clone, rather than going back to the original
 GROUP = '/etc/fence-virt/groups.d/standing.conf'
@@ -59,7 +60,7 @@ class Mistakes(threading.Thread):
         for each in self.nodes:
             self.run_as(each, each.paired if each is not node or kind == 'exchange' else None)
         with self.state.lasting('mistake', name=kind, guest=node.name), getattr(self, kind)(node):
-            time.sleep(MARGIN)
+            time.sleep(TOKEN)
             self.monitor()
             if self.rng.random() < P_RESTART:
                 self.state.do(host_faults.restart_executor, self.rng.choice(self.state.hosts), 0)
