@@ -369,10 +369,12 @@ _shared-storage.md_ says which kinds of storage have been tested.
 
 A cluster asks to fence a node, and the host destroys a domain. Two _witnesses_ check that they are the same:
 
-- At each _monitor_, our agent tells the host its own node name, and the MAC address of each other node of the running corosync that answers on its
-  first link. The host knows which running domain, here or on a connected host, has that address.
-- A host without peers looks for the MAC addresses of a stopped member in the forwarding table of its Linux bridge. It does so for each request,
-  for *fence-virtctl status*, and after a _monitor_ of any agent.
+- At each _monitor_, our agent tells the host its own node name, and the other nodes that its corosync hears, with the MAC addresses to which corosync
+  sends on its first link. The host knows which running domain, here or on a connected host, has such an address.
+- A host without peers looks for the MAC addresses of a stopped member in the forwarding table of its Linux bridge. All of them must be in use, since
+  nodes may share the address of a service. It does so for each request, for *fence-virtctl status*, and after a _monitor_ of any agent.
+
+Neither sends a probe, so a switch that answers ARP for a dead guest, or another machine with its IP address, does not block its fence.
 
 While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status_ fail for that domain, the device's _monitor_ fails, and
 *fence-virtctl* prints the cure. If independent hosts share a multicast address, another one may answer the monitor, so watch the status of each.
@@ -383,9 +385,12 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 |  node2 is another domain than _Nodes=_ says
 :  exchanged, misspelt or short names; a clone has replaced the domain
 :  the pair is corrected, a monitor shows that it is right, or either domain is undefined
-|  node2 answers, or the MAC address of web2 is in use, more than two seconds after web2 has stopped
+|  node2 is in the cluster, or the MAC addresses of web2 are in use, after web2 has stopped
 :  web2 was copied to a host that is not connected
 :  web2 runs here or on a connected host, or is undefined
+
+A frame counts from two seconds after the stop. A member of corosync counts only later: after about 11 seconds with a token timeout of 3 seconds, and
+after a minute with 30.
 
 A witness's objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. An objection only makes requests fail, and never changes _Nodes=_.
 The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, run _rm -f /var/lib/fence-virt/node-identities && systemctl restart fence-virt-exec_ on
@@ -397,12 +402,15 @@ monitor of the last ten minutes has shown the domain to be another node. For tha
 If no witness objects, a fence proceeds, so the witnesses do not replace a real test. They do not see:
 
 - a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
-- the other nodes behind a router or proxy ARP. The agent then reports only its own node, which is the one that runs the monitor;
-- a MAC address that libvirt does not know, as that of a bridge inside the guest, or of a ninth interface. The agent still reports that the node is alive;
-- a clone that is no member, or is on an unknown host, if it has a new MAC address, and drops pings or has not joined the cluster;
+- which domain another node is, if that is behind a router or proxy ARP, or has a MAC address that libvirt does not know, as that of a bridge inside the
+  guest, or of a ninth interface. The agent still reports that the node is alive;
+- a clone with several interfaces that is no member, while its original runs, since it may be a router. The clone's own monitor shows it;
+- with corosync 2, or the agent of 0.9.0: any node but the one that runs the monitor;
+- with our agent: a copy or clone that has not joined the cluster, or a copy of a domain that has a managed save image;
 - a copy that runs while the old domain runs too;
 - with the distribution's agent: anything that the bridge does not see;
-- on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host or with a new MAC address;
+- on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host, with a new MAC address, or with an
+  interface that the bridge does not hear;
 - a map that names a stopped domain for a node that has no pair in _Nodes=_.
 
 ## On a single host
@@ -502,6 +510,9 @@ domain runs on two hosts, _off_ and _reboot_ wait ten seconds for a migration to
 
 A domain that is not running counts as off once every host has either reported that or is down. If the domain has local
 disks, the reply of its host suffices, unless another host was last known to have the same name or UUID.
+
+A name means the domain that has it now, however often you rebuild, rename or restore the guest. Only a guest that has left its name by
+*virsh migrate --dname* is still meant by it, until it stops.
 
 A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. Neither does a domain that
 may have migrated to a host outside the cluster; see *fence-virt-hook*(8).

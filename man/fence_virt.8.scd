@@ -134,9 +134,8 @@ only if the address accepts a connection within a second.
 A wrong name would make the host fence the wrong guest. So if corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are.
 The monitor fails if that contradicts the host's configuration; see "Which domain is the node" in *fence-virt*(7).
 
-The agent gets the nodes from *corosync-cmapctl*. It probes each node that is a neighbor on corosync's first link, by ARP or neighbor discovery and by a ping
-that no router forwards, and waits up to 0.3 seconds for the answers. On the command line, the agent reports only with *-N*.
-It reports nothing while *crm_node*(8) has another name for this node than corosync, as between a reload with new names and Pacemaker's restart.
+The agent gets the members from *corosync-cmapctl*, their names from *crm_node*(8) while Pacemaker runs, and their MAC addresses from the kernel's
+neighbor table. It sends nothing to them. On the command line, the agent reports only with *-N*.
 
 # A NODE WITHOUT A NETWORK
 
