@@ -131,7 +131,6 @@ static void on_looked_up(const QueryResult *result, void *userdata) {
                 check->stops[i] = witnesses_take_lookup(
                         check->dispatcher, &(WitnessedLookup){ result->domain, result->lookups,
                                                    result->n_asked, result->records, result->n_records });
-        check->domains[i].saved = result->domain && result->domain->saved;
         for (; n_macs < result->n_records && n_macs < WORKER_MACS_MAX; n_macs++)
                 check->domains[i].macs[n_macs] = result->records[n_macs].macs[0];
         look_up_next(check);

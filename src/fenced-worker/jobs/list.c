@@ -201,8 +201,8 @@ static int list_records(Libvirt *libvirt, Job *job, const StorageHost *only_shar
                         fill_details(libvirt, job, libvirt->listed.domains[i], &records[n_used++]);
         qsort(records, n_used, sizeof(*records), compare_records);
         after = list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
-        saved = list_if_needed(
-                libvirt, job->input.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+        saved = list_if_needed(libvirt, job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_MACS),
+                VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
         if (saved.n < 0)
                 return libvirt_fail(libvirt, job, "Cannot list the saved domains");
         mark_transient(job, n_used, &before);
