@@ -236,7 +236,10 @@ Test(inventory, it_means_an_instance_that_has_migrated_to_another_name_until_tha
         list_beside_web1(3, "", 0);
         cr_assert_eq(inventory_save(&c, DIR_EXEC_STATE, "inventory"), 0);
         cr_assert_eq(reload(), 0);
-        cr_expect(inventory_has_namesake(&c, "web1", VM("1")), "after its way back, and a restart");
+        for (size_t i = 0; i < c.n; i++)
+                c.list[i].seen_sec = 0;
+        inventory_expire(&c, &(Policy){});
+        cr_expect(inventory_has_namesake(&c, "web1", VM("1")), "after its way back, a restart and a day");
         list_beside_web1(2, "other", WORKER_STATE_SHUTOFF);
         cr_expect_not(inventory_has_namesake(&c, "web1", VM("1")));
         list_beside_web1(2, "other", WORKER_STATE_RUNNING);
