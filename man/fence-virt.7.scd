@@ -512,7 +512,8 @@ A domain that is not running counts as off once every host has either reported t
 disks, the reply of its host suffices, unless another host was last known to have the same name or UUID.
 
 A name means the domain that has it now, however often you rebuild, rename or restore the guest. Only a guest that has left its name by
-*virsh migrate --dname* is still meant by it, until it stops.
+*virsh migrate --dname* is still meant by it, until it stops. So is one that you have moved by hand to another host and name, if this host has not
+seen it stop two seconds or more before it started there.
 
 A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. Neither does a domain that
 may have migrated to a host outside the cluster; see *fence-virt-hook*(8).
