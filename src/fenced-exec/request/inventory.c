@@ -418,10 +418,13 @@ void inventory_expire(Inventory *inventory, const Policy *policy) {
         uint64_t now = now_sec();
         size_t kept = 0;
 
-        for (KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n; entry++)
+        for (size_t i = 0; i < inventory->n; i++) {
+                KnownDomain *entry = &inventory->list[i];
+
                 if (entry->flags & DOMAIN_CONTINUED && entry->seen_sec + EXPIRY_SEC < now &&
                         !runs_under_other_name(inventory, entry))
                         entry->flags &= ~(uint32_t) DOMAIN_CONTINUED;
+        }
         for (size_t i = 0; i < inventory->n; i++) {
                 KnownDomain *entry = &inventory->list[i];
                 bool is_old = !(entry->flags & (DOMAIN_PRESENT | DOMAIN_CONTINUED)) &&
