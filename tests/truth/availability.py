@@ -118,6 +118,13 @@ def started_again(entries, request):
         any(request['begin'] < process['begin'] < request['end'] for process in of(entries, 'process', guest=request['guest']))
 
 
+def crossed_save_without_libvirt(entries, request):
+    """The host has killed the guest by signals, and a save or migration had really begun by then. Only libvirt knows how far that came."""
+    return any(overlaps(record, request['begin'], request['end']) and overlaps(op, record['begin'], record['end'])
+               for record in of(entries, 'record', guest=request['guest']) if record.get('reason', '').startswith('Ended here without libvirt')
+               for op in of(entries, 'operation', guest=request['guest']) if op['name'].startswith(('save', 'stuck_save', 'migrate')))
+
+
 def was_member(entries, guest, host, begin, end):
     return any(entry['begin'] <= begin and (entry['end'] is None or end <= entry['end']) for entry in of(entries, 'member', guest=guest, host=host))
 
@@ -173,7 +180,7 @@ def expected(entries, run_info):
     found = []
     for request in of(entries, 'request'):
         if not client_was_alive(entries, request) or started_again(entries, request) or has_duplicate_name(entries, request) or \
-                obstacle(entries, run_info, request):
+                crossed_save_without_libvirt(entries, request) or obstacle(entries, run_info, request):
             continue
         if is_known(entries, request) and is_defined(entries, request) and is_provable_by_peers(entries, run_info, request):
             found.append(request)

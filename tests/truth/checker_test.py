@@ -416,6 +416,9 @@ EXPECTED = {
     'a request about a guest that did not leave': (
         [RUNS, process(5, 6, host='b', incoming=True), heartbeat(1, 20, 'old'), request(10, 12, 'off', 1)], 1),
     'a request while the guest is about to leave, and stays': ([RUNS, op(9, 12, 'migrate', guest='vm'), request(10, 12, 'off', 1)], 1),
+    **{f'a kill without libvirt during a {name}': (
+        [RUNS, op(11, 12, name, guest='vm'), request(10, 12, 'off', 1), record(10, 12, 'off', 'failed', reason='Ended here without libvirt')], number)
+       for name, number in (('save', 0), ('snapshot', 1))},
     'a request about a frozen guest': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 30, 'off', 1)], 1),
     'a request about a frozen guest, that had no time': ([RUNS, op(9, 20, 'freeze', guest='vm'), request(10, 18, 'off', 1, timeout=8)], 0),
     **{f'a request about a guest during its {name}': ([RUNS, op(9, 20, name, guest='vm'), request(10, 18, 'off', 1, timeout=8)], 1)
