@@ -213,9 +213,7 @@ static void explain_delay(const Starter *s, StartCause cause, char ret[static HE
 
         ellipsize(ret, HELD_REASON_SIZE, "%s%s%.*s%s%s", start_cause_text(cause),
                 n > 0 ? " Until then, " : "", n > 0 && obstacle[n - 1] == '.' ? n - 1 : n, obstacle,
-                n > 0 ? "." : "",
-                cause == START_CAUSE_REFUSED ? ""
-                                             : " If no other host runs these guests, set OnlyHost=yes.");
+                n > 0 ? "." : "", cause == START_CAUSE_REFUSED ? "" : START_ONLY_HOST_ADVICE);
 }
 
 /* error: libvirt's for an attempt that has just failed, or NULL. */

@@ -2,6 +2,7 @@
 
 #include "jobs/start.h"
 
+#include "basic/ellipsize.h"
 #include "basic/log.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
@@ -70,11 +71,16 @@ static bool end_permit(HeldStart held) {
         return held_add(&held) >= 0;
 }
 
-static const char *explain_end(WaitReason reason, const char *reported) {
+static const char *explain_end(
+        const HeldStart *held, WaitReason reason, char reported[static HELD_REASON_SIZE]) {
         if (reason == WAIT_REASON_CANCELLED)
                 return "an off request has ended the start, or it was cancelled";
         if (reason == WAIT_REASON_NO_REQUESTER)
                 return "its requester has stopped waiting";
+        /* A request that has come too late waits only briefly, and the service may be slow to start. */
+        if (!reported[0] && held->permit == PERMIT_KILL && held->permit_end_usec == 0)
+                ellipsize(reported, HELD_REASON_SIZE, "%s" START_ONLY_HOST_ADVICE,
+                        start_cause_text(START_CAUSE_TOO_LATE));
         return reported[0] ? reported : start_cause_text(START_CAUSE_NONE);
 }
 
@@ -104,7 +110,8 @@ static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held,
                 case WAIT_STEP_END:
                         return step->end == START_END_RUNNING
                                        ? step->end
-                                       : end_because(job, step->end, explain_end(step->reason, reported));
+                                       : end_because(
+                                                 job, step->end, explain_end(held, step->reason, reported));
                 }
         }
 }

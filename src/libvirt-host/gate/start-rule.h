@@ -132,6 +132,8 @@ typedef enum StartCauseClass {
 StartCauseClass start_cause_class(StartCause cause);
 /* A clause with its full stop. It is "" if only the source of the fact can tell, and ends with a colon if libvirt's error follows. */
 const char *start_cause_text(StartCause cause);
+/* Follows the text of a start that has outlasted PERMIT_KILL. */
+#define START_ONLY_HOST_ADVICE " If no other host runs these guests, set OnlyHost=yes."
 
 typedef struct StartProgress {
         uint64_t id; /* of the record */
