@@ -36,12 +36,14 @@ channel() { # shared | own NAME | bind
         echo "<channel type='unix'>$source<target type='virtio' name='org.fencevirt.0'/></channel>"
 }
 
+# TCG delivers an interrupt that KVM has injected a second time if it pauses before the next exit from the guest. With paravirtual EOI, that exit
+# comes only after the whole handler, and a Linux guest can then deadlock on its own locks.
 define() { # NAME [DEVICES [OS]]; without OS, it stays in its firmware. $elements goes beside the devices
         truncate -s 1M "$images/$1.img"
         virsh -q define /dev/stdin <<END
 <domain type='${domain_type:-qemu}'>
   <name>$1</name><uuid>$(uuid "$1")</uuid><memory unit='MiB'>160</memory>${elements:-}
-  <os><type arch='x86_64' machine='pc'>hvm</type>${3:-}</os><features><acpi/></features>
+  <os><type arch='x86_64' machine='pc'>hvm</type>${3:-}</os><features><acpi/><apic eoi='off'/></features>
   <devices>
     <controller type='usb' model='none'/><memballoon model='none'/><controller type='virtio-serial'/>
     <disk type='file'><driver type='raw'/><source file='$images/$1.img'/><target dev='vda' bus='virtio'/></disk>${2:-}
