@@ -393,8 +393,7 @@ A frame counts from two seconds after the stop. A member of corosync counts only
 after a minute with 30.
 
 A witness's objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. An objection only makes requests fail, and never changes _Nodes=_.
-The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, run _rm -f /var/lib/fence-virt/node-identities && systemctl restart fence-virt-exec_ on
-each host.
+The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, discard it with *fence-virtctl dismiss*.
 
 The host does not know a device's _pcmk\_host\_map_. So a wrong map fails only at the fence: if _Nodes=_ gives the node to another member, or if a
 monitor of the last ten minutes has shown the domain to be another node. For that, our agent must have named the node; see *fence_virt*(8).
@@ -404,7 +403,7 @@ If no witness objects, a fence proceeds, so the witnesses do not replace a real 
 - a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
 - which domain another node is, if that is behind a router or proxy ARP, or has a MAC address that libvirt does not know, as that of a bridge inside the
   guest, or of a ninth interface. The agent still reports that the node is alive;
-- a clone with several interfaces that is no member, while its original runs, since it may be a router. The clone's own monitor shows it;
+- a clone with several interfaces that is no member, while its original runs, since it may be a router. The status warns if both have as many. The clone's own monitor shows it;
 - with corosync 2, or the agent of 0.9.0: any node but the one that runs the monitor;
 - with our agent: a copy or clone that has not joined the cluster, or a copy of a domain that has a managed save image;
 - a copy that runs while the old domain runs too;
@@ -412,6 +411,23 @@ If no witness objects, a fence proceeds, so the witnesses do not replace a real 
 - on the bridge: NAT, routed networks, Open vSwitch, macvtap, a VLAN other than the bridge's default, and a copy on this host, with a new MAC address, or with an
   interface that the bridge does not hear;
 - a map that names a stopped domain for a node that has no pair in _Nodes=_.
+
+## Nodes that are no members
+
+The report also has the cluster's list of nodes, and says whether it has _stonith-enabled=false_. That fails no monitor and no request, but the status
+tells of it from then until a monitor shows otherwise:
+
+[[ *A node that the requester cannot fence*
+:< *The status*
+|  has the MAC address of a domain here or on a connected host
+:  says _Ready, but_, and prints the *add*. It fails once a fence of that node was denied
+|  has another MAC address, or its domain is in _Never=_
+:  stays _Ready_, and counts it as left to another fence device
+|  has never been heard, or is behind a router
+:  warns. It fails once a fence of that node was denied
+
+For a device with a _pcmk\_host\_map_, only the first row applies. To keep Pacemaker from asking for a node that another device serves, give ours a _pcmk\_host\_list_
+and _pcmk\_host\_check=static-list_.
 
 ## On a single host
 

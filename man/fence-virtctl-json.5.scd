@@ -106,9 +106,9 @@ A member has:
 The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without a start gate. A change of state prints
 *message*.
 
-## maintenance, pause
+## dismiss, maintenance, pause
 
-*changed*, *changes* and *warnings* as for add. pause also has *paused_until*, and *hosts* with _--all-hosts_.
+*changed*, *changes* and *warnings* as for add. pause also has *paused_until*. With _--all-hosts_, there is *hosts*.
 
 ## host-power
 
@@ -267,8 +267,11 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *wrong-node*, *node-ambiguous*
 	the running cluster has shown that a node is another domain than configured; guests name nodes, and a name cannot be translated.
 
-	The cure of _wrong-node_ corrects all wrong pairs with one *add*. Before that, it removes a stopped member that a new domain has replaced. Any other member that
-	loses its node gets its own name as its node, until the cluster shows the right one. These names come from the guests, so read the commands before you run them.
+	The cure of _wrong-node_ is one *add* with the pairs that were seen. It has *--replace* if a member loses its node and gets no other. These names come from the
+	guests, so read the command before you run it.
+
+*node-not-added*, *fencing-disabled*
+	a group's cluster has a node that it cannot fence, or _stonith-enabled=false_; see "Nodes that are no members" in *fence-virt*(7)
 
 *node-names-multicast*
 	node names arrive by multicast from other than a local guest

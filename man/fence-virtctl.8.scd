@@ -135,13 +135,14 @@ _warning_, and is printed with its cause and its cure. *fence-virtctl-json*(5) l
 
 *Ready: 4 of 4 guests can be fenced*
 	As far as the host can tell, every member can be fenced now, could be fenced after a crash, and would come back from a reboot. The exit status is 0.
+	The line also counts the nodes of the guests' clusters that are left to another fence device. A note below it says if no guest of a group with channels has asked yet.
 
 *Ready, but* ...
 	No problem is a failure, but a warning says that a failover could still go wrong. The exit status is 0. The rest of the line says what would go wrong:
 
 	- _a stopped guest could not be fenced_, as with a shared boot disk on a single host;
 	- _a rebooted guest may not come back_, as with an inactive libvirt network, a missing disk, or a start that is held;
-	- or a problem that may defeat a request, such as a firewall that may block it, a group that does not allow _reboot_, or a guest's last fence that has failed.
+	- or a problem that may defeat a request, such as a node that was not added, a firewall that may block it, a group that does not allow _reboot_, or a guest's last fence that has failed.
 
 *Not ready:* ...
 	A member cannot be fenced, or another problem is a failure, such as an unresponsive host, a failed unit, or files that were changed
@@ -262,6 +263,11 @@ Access: key:web may no longer fence web3.
 	An empty group is deleted, except the last one while _Default=allow_ is set. A domain
 	that no group needs loses the channel that *add* made; the socket stays enabled. An unknown name is only a warning.
 
+*dismiss* _NAME_
+	Discard what the witnesses have seen of this domain, on this host or with *--all-hosts*; see "Which domain is the node" in *fence-virt*(7). Use it
+	for an objection or a warning that is outdated, and that no monitor will end. *If the objection is right, the next fence may succeed while the node runs*,
+	unless a monitor sees the cause again before. The name of a node discards only warnings, since another cluster may have that name too.
+
 *key* list
 	List the keys with their type, groups and fingerprint, by which hosts can be compared. A credential has no fingerprint,
 	nor does a key that may be guessable (under 32 bytes, text, or repetitive), since it would let a reader test guesses.
@@ -298,6 +304,10 @@ Access: key:web may no longer fence web3.
 
 *--key*=_NAME_
 	*add*: also let the holders of this key fence the members. May be repeated. No network socket is enabled.
+
+*--replace*
+	*add*: remove each member whose node the command gives to a new one, in the same step. A member only loses its pair if it is one by label, or if its node goes to
+	another member.
 
 *--exact*, *--exact-keys*
 	*add*: remove the members, or the keys, that are not named. Other _Sources=_ stay.

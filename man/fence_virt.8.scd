@@ -134,7 +134,7 @@ only if the address accepts a connection within a second.
 A wrong name would make the host fence the wrong guest. So if corosync runs with several nodes, a device's _monitor_ first tells the host which machines they are.
 The monitor fails if that contradicts the host's configuration; see "Which domain is the node" in *fence-virt*(7).
 
-The agent gets the members from *corosync-cmapctl*, their names from *crm_node*(8) while Pacemaker runs, and their MAC addresses from the kernel's
+The agent gets the members from *corosync-cmapctl*, their names and _stonith-enabled_ from *cibadmin*(8) while Pacemaker runs, and their MAC addresses from the kernel's
 neighbor table. It sends nothing to them. On the command line, the agent reports only with *-N*.
 
 # A NODE WITHOUT A NETWORK

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "cluster-map.h"
+#include "cib-text.h"
+
+#include <strings.h>
 
 enum { STATISTICS_MSEC = 1500 }; /* corosync updates them at this interval */
 
@@ -20,6 +23,13 @@ static const char *split_key(const char *key, const char *prefix, unsigned long 
                 return "";
         *ret_number = strtoul(key + strlen(prefix), &end, 10);
         return *end == '.' ? end + 1 : "";
+}
+
+static ClusterNode *find_node(ClusterMap *map, unsigned long id) {
+        for (ClusterNode *node = map->nodes; id != 0 && node < map->nodes + map->n; node++)
+                if (node->id == id)
+                        return node;
+        return NULL;
 }
 
 static void set_name(ClusterNode *node, const char *name) {
@@ -53,18 +63,14 @@ static void take_member(ClusterMap *map, const char *key, char *value) {
 
         if (!field[0])
                 field = split_key(key, "runtime.totem.pg.mrp.srp.members.", &id);
-        for (ClusterNode *node = map->nodes; id != 0 && node < map->nodes + map->n; node++) {
-                char *number = strstr(value, "ip(");
-
-                if (node->id != id)
-                        continue;
-                if (streq(field, "status"))
-                        node->has_joined = streq(value, "joined");
-                if (!streq(field, "ip") || !number || node->address.any.sa_family != AF_UNSPEC)
-                        continue;
-                number += strlen("ip(");
-                (void) address_parse(strsep(&number, ")"), &node->address);
-        }
+        ClusterNode *node = find_node(map, id);
+        char *number = strstr(value, "ip(");
+        if (node && streq(field, "status"))
+                node->has_joined = streq(value, "joined");
+        if (!node || !streq(field, "ip") || !number || node->address.any.sa_family != AF_UNSPEC)
+                return;
+        number += strlen("ip(");
+        (void) address_parse(strsep(&number, ")"), &node->address);
 }
 
 ClusterMap cluster_map_parse(char *text) {
@@ -83,18 +89,32 @@ ClusterMap cluster_map_parse(char *text) {
         return map;
 }
 
-/* A line is "ID NAME STATE". */
-void cluster_map_take_names(ClusterMap *map, char *text) {
-        for (ClusterNode *node = map->nodes; node < map->nodes + map->n; node++)
-                node->name[0] = '\0';
-        for (char *line; (line = strsep(&text, "\n"));) {
-                unsigned long id = strtoul(strsep(&line, " "), NULL, 10);
-                const char *name = strsep(&line, " ") ?: "";
+static bool is_false(const char *value) {
+        static const char *const words[] = { "false", "off", "no", "n", "0" };
 
-                for (ClusterNode *node = map->nodes; id != 0 && node < map->nodes + map->n; node++)
-                        if (node->id == id && !streq(name, "(null)"))
-                                set_name(node, name);
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
+                if (strcasecmp(value, words[i]) == 0)
+                        return true;
+        return false;
+}
+
+void cluster_map_take_cib(ClusterMap *map, const char *xml) {
+        char key[CIB_TEXT_SIZE], value[CIB_TEXT_SIZE];
+
+        for (const char *element = xml; (element = strstr(element, "<node ")); element++) {
+                if (!cib_read_attribute(element, " id=\"", key) ||
+                        !cib_read_attribute(element, " uname=\"", value))
+                        continue;
+                ClusterNode *node = find_node(map, strtoul(key, NULL, 10));
+                if (node && !key[strspn(key, "0123456789")])
+                        set_name(node, value);
         }
+        for (const char *element = xml; (element = strstr(element, "<nvpair ")); element++)
+                if (cib_read_attribute(element, " name=\"", key) && cib_is_option(key, "enabled") &&
+                        cib_read_attribute(element, " value=\"", value)) {
+                        map->lacks_fencing = is_false(value);
+                        return; /* the attributes of the nodes follow */
+                }
 }
 
 /* Whoever has the address of a link that is down is not the node, which may be heard on another link. */
@@ -103,9 +123,9 @@ static void take_link(ClusterMap *map, const char *key, const char *value) {
 
         if (!streq(split_key(key, "stats.knet.node", &id), "link0.connected") || !streq(value, "0"))
                 return;
-        for (ClusterNode *node = map->nodes; node < map->nodes + map->n; node++)
-                if (node->id == id)
-                        node->address = (Address){};
+        ClusterNode *node = find_node(map, id);
+        if (node)
+                node->address = (Address){};
 }
 
 /* A new token has passed every member since the one before, which came less than a token timeout earlier. */

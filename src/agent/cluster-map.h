@@ -19,13 +19,16 @@ typedef struct ClusterMap {
         uint32_t token_msec; /* the token timeout */
         unsigned
                 age_sec; /* each node that has joined was alive within this time. 0: unknown, or the token has stopped */
+        bool lacks_fencing; /* stonith-enabled=false */
 } ClusterMap;
 
 /* For the output of corosync-cmapctl, which is sorted by key. Changes the text. */
 ClusterMap cluster_map_parse(char *text);
 
-/* Replaces the names with those in the output of "crm_node --list". Changes the text. */
-void cluster_map_take_names(ClusterMap *map, char *text);
+#define CIB_XPATH "/cib/configuration/nodes/node | /cib/configuration/crm_config//nvpair"
+
+/* For the output of cibadmin about that path. Pacemaker's names replace those of corosync. */
+void cluster_map_take_cib(ClusterMap *map, const char *xml);
 
 #define TOKEN_STATISTIC "stats.srp.time_since_token_last_received"
 

@@ -64,16 +64,17 @@ static struct ether_addr mac_of(const Paths *paths, size_t index) {
 static void fill_report(const ClusterMap *map, NodeReport *report) {
         const Paths paths = find_paths(map);
 
+        report->lacks_fencing = map->lacks_fencing;
         for (size_t i = 0; i < map->n; i++) {
                 const ClusterNode *node = &map->nodes[i];
                 bool was_heard = node->has_joined && map->age_sec > 0 && map->age_sec <= NODE_REPORT_AGE_MAX;
 
-                if (!node_report_takes_name(node->name) || !(node->is_self || was_heard))
+                if (!node_report_takes_name(node->name))
                         continue;
                 ReportedNode *reported = &report->nodes[report->n++];
-                *reported = node->is_self
-                                    ? (ReportedNode){ NODE_SIGN_SELF, paths.own_mac }
-                                    : (ReportedNode){ NODE_SIGN_MEMBER, mac_of(&paths, i), map->age_sec };
+                *reported = node->is_self ? (ReportedNode){ NODE_SIGN_SELF, paths.own_mac }
+                            : was_heard ? (ReportedNode){ NODE_SIGN_MEMBER, mac_of(&paths, i), map->age_sec }
+                                        : (ReportedNode){ NODE_SIGN_NONE };
                 COPY_STRING(reported->name, node->name);
         }
 }
@@ -105,10 +106,10 @@ static void gather(const void *userdata, size_t index, void *result) {
         if (map.n < 2)
                 return;
         /* corosync may have no names, or new ones since a reload. Pacemaker keeps its own until it restarts. */
-        _cleanup_free_ char *names =
-                output_of((const char *const[]){ "crm_node", "--list", NULL }, deadline_usec);
-        if (names)
-                cluster_map_take_names(&map, names);
+        _cleanup_free_ char *cib = output_of(
+                (const char *const[]){ "cibadmin", "--query", "--xpath", CIB_XPATH, NULL }, deadline_usec);
+        if (cib)
+                cluster_map_take_cib(&map, cib);
         cluster_map_take_statistics(&map, statistics);
         fill_report(&map, result);
 }

@@ -6,7 +6,7 @@
 #include "protocol/node-report.h"
 #include "race-rule.h"
 
-/* Has this node, and the others that its corosync has just heard. Sends no packet, and reports nothing on any failure. */
+/* Has the listed nodes, and says which its corosync has just heard. Sends no packet, and reports nothing on any failure. */
 NodeReport cluster_nodes_report(void);
 
 Partition cluster_partition(void);

@@ -9,7 +9,7 @@ static_agent_arg = '-DSTATIC_AGENT=@0@'.format(static_agent.to_int())
 libcrypto_agent = static_agent ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
-libagent = static_library('agent', 'cluster-links.c', 'cluster-map.c', 'cluster-nodes.c', 'handshake.c', 'io.c', 'isolation.c', 'key-file.c', 'network-facts.c',
+libagent = static_library('agent', 'cib-text.c', 'cluster-links.c', 'cluster-map.c', 'cluster-nodes.c', 'handshake.c', 'io.c', 'isolation.c', 'key-file.c', 'network-facts.c',
         'options.c', 'race-rule.c', 'race-settings.c', 'race-wait.c', 'reply-parser.c', 'request.c', 'retry.c', 'serial-device.c', 'serial-poll.c', 'transport.c',
         'transport-multicast.c', 'transport-serial.c', 'transport-stream.c',
         objects: libauth.extract_all_objects(recursive: false),

@@ -4,6 +4,7 @@
 #include "basic/child.h"
 #include "basic/log.h"
 #include "basic/subprocess.h"
+#include "cib-text.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -18,7 +19,7 @@ static const char xpath[] =
         " or starts-with(@name,'stonith-') or starts-with(@name,'fencing-') or starts-with(@name,'pcmk_')"
         " or (@name='delay' and ancestor::*/@class='stonith')] | /cib/configuration//fencing-level";
 
-enum { TEXT_SIZE = 1024, DELAY_SEC_MAX = 86400 };
+enum { DELAY_SEC_MAX = 86400 };
 
 /* Moves past a unit of Pacemaker's or of ISO 8601, and returns its seconds. Negative if there is no such unit. */
 static double take_unit(const char **text) {
@@ -77,12 +78,6 @@ static void take_delay_base(RaceSettings *s, char *value) {
                                 parse_seconds(strchr(pair, ':') + 1, RACE_SETTINGS_ASSUMED.delay_max));
 }
 
-/* Pacemaker 3.0.2 has renamed the cluster's options. */
-static bool is_option(const char *name, const char *suffix) {
-        return (starts_with(name, "stonith-") || starts_with(name, "fencing-")) &&
-               streq(strchr(name, '-') + 1, suffix);
-}
-
 static void take_pair(RaceSettings *s, unsigned *longest_timeout, const char *name, char *value) {
         const RaceSettings assumed = RACE_SETTINGS_ASSUMED;
 
@@ -94,31 +89,20 @@ static void take_pair(RaceSettings *s, unsigned *longest_timeout, const char *na
                 raise_to(&s->delay_max, parse_seconds(value, assumed.delay_max));
         else if (streq(name, "delay"))
                 raise_to(&s->agent_delay, parse_seconds(value, assumed.delay_max));
-        else if (is_option(name, "timeout") || streq(name, "pcmk_reboot_timeout") ||
+        else if (cib_is_option(name, "timeout") || streq(name, "pcmk_reboot_timeout") ||
                  streq(name, "pcmk_off_timeout")) {
                 lower_to(&s->timeout, parse_seconds(value, assumed.timeout));
                 raise_to(longest_timeout, parse_seconds(value, assumed.timeout));
-        } else if (is_option(name, "max-attempts"))
+        } else if (cib_is_option(name, "max-attempts"))
                 lower_to(&s->max_attempts, parse_seconds(value, assumed.max_attempts));
 }
 
-/* prefix: as in ' name="'. A quotation mark in a value is escaped. */
-static bool read_attribute(const char *element, const char *prefix, char ret[static TEXT_SIZE]) {
-        const char *found = memmem(element, strcspn(element, ">"), prefix, strlen(prefix));
-
-        if (!found)
-                return false;
-        found += strlen(prefix);
-        (void) snprintf(ret, TEXT_SIZE, "%.*s", (int) strcspn(found, "\""), found);
-        return true;
-}
-
 static unsigned count_levels(const char *xml) {
-        char index[TEXT_SIZE];
+        char index[CIB_TEXT_SIZE];
         unsigned seen = 0;
 
         for (const char *element = xml; (element = strstr(element, "<fencing-level ")); element++)
-                if (read_attribute(element, " index=\"", index))
+                if (cib_read_attribute(element, " index=\"", index))
                         seen |= 1U << strtoul(index, NULL, 10) % 32;
         return (unsigned) __builtin_popcount(seen);
 }
@@ -126,10 +110,11 @@ static unsigned count_levels(const char *xml) {
 RaceSettings race_settings_parse(const char *xml) {
         RaceSettings s = { .are_known = true, .timeout = UINT_MAX, .max_attempts = UINT_MAX };
         unsigned longest_timeout = RACE_SETTINGS_ASSUMED.timeout;
-        char name[TEXT_SIZE], value[TEXT_SIZE];
+        char name[CIB_TEXT_SIZE], value[CIB_TEXT_SIZE];
 
         for (const char *element = xml; (element = strstr(element, "<nvpair ")); element++)
-                if (read_attribute(element, " name=\"", name) && read_attribute(element, " value=\"", value))
+                if (cib_read_attribute(element, " name=\"", name) &&
+                        cib_read_attribute(element, " value=\"", value))
                         take_pair(&s, &longest_timeout, name, value);
         if (s.timeout == UINT_MAX)
                 s.timeout = RACE_SETTINGS_ASSUMED.timeout;

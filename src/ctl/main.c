@@ -25,6 +25,7 @@ static const Verb verbs[] = {
         { "test", "GROUP [--real]", "Check a group, or watch a real fence by its cluster", verb_test },
         { "doctor", "", "Find out why fencing would fail, and how to repair it", verb_doctor },
         { "explain", "FROM ACTION TO", "Show the rule that allows or denies a request", verb_explain },
+        { "dismiss", "NAME", "Discard a wrong objection to the fence of a domain", verb_dismiss },
         { "history", "[DOMAIN]", "Show who fenced whom, and what happened to the hosts", verb_history },
         { "key", "VERB [NAME]", "Manage the keys: list, new, rotate, remove", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },

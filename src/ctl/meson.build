@@ -150,6 +150,7 @@ ctl_sources = files(
         'util/waiting.c',
         'verbs/check.c',
         'verbs/explain-rules.c',
+        'verbs/dismiss.c',
         'verbs/explain.c',
         'verbs/gate.c',
         'verbs/history.c',

@@ -8,6 +8,7 @@
 int verb_add(int argc, char *argv[]);
 int verb_check(int argc, char *argv[]);
 int verb_connect(int argc, char *argv[]);
+int verb_dismiss(int argc, char *argv[]);
 int verb_doctor(int argc, char *argv[]);
 int verb_explain(int argc, char *argv[]);
 int verb_gate(int argc, char *argv[]);

@@ -59,14 +59,15 @@ static void monitor(const Policy *policy, uint8_t flags, const NodeReport *repor
         const Testimony t = { policy, &requester, flags & BY_NAMES, report, NOW_USEC, domains, stops,
                 N_DOMAINS };
         sightings_review_list(all, policy, domains, N_DOMAINS, true, NOW_USEC);
-        check(testimony_judge(&t, &found) == 0 && found.n <= 2 * report->n);
+        check(testimony_judge(&t, all, &found) == 0 && found.n <= 2 * report->n + 2);
+        sightings_review_report(all, policy, &requester, &found);
         for (size_t i = 0; i < found.n; i++) {
                 check(sighting_is_valid(&found.list[i]) && is_of_member(&found.list[i]));
                 sighting_describe(&found.list[i], text);
                 check(fuzz_is_printable(text, sizeof(text)));
                 check(sightings_add(all, policy, &requester, &found.list[i]) >= 0);
         }
-        check(all->n <= N_MEMBERS * (size_t) (N_SIGHTING_KINDS - 1));
+        check(all->n <= N_MEMBERS * (size_t) (SIGHTING_ELSEWHERE + NODE_REPORT_NODES_MAX + 1));
         check(!sightings_fail_monitor(all, &t, NOW_USEC) ||
                 sightings_concern(all, policy, &requester, NOW_USEC));
         check(!sightings_concern(all, policy, &(Requester){ .key = "db" }, NOW_USEC));

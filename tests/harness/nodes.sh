@@ -29,12 +29,11 @@
 #   answers NODE ADDRESS           that address answers NODE
 #   await_nodes NODE N...          waits until these nodes of web_up answer NODE
 #   node_agent NODE ACTION [TARGET]   runs $agent_program [fence_virt] as Pacemaker does, with the parameters $device [node_names=1]
-#   forget_sightings HOST          the manual's last way out
 #   qemu_pids HOST...              prints the running domains with their PIDs
 #   crash HOST DOMAIN              kills its QEMU
 #   is_ready HOST                  its status succeeds
 #   has_failure HOST REGEX         its status fails, and a line of the text matches
-#   type_cure HOST                 runs the commands that its status prints for its failures, and the one that removes an old copy
+#   type_cure HOST                 runs the commands that its status prints for its failures, also at the end of a sentence
 #   check_disputed NAME HOST CMD...   the agent CMD fails for what HOST has seen, and no domain of any host is killed or started
 . "$(dirname "${BASH_SOURCE[0]}")/../guest/lib.sh"
 . "$top/tests/harness/cluster.sh"
@@ -293,10 +292,6 @@ node_agent() {
         printf '%s\n' ${device-node_names=1} "action=$2" ${3:+"nodename=$3"} | host "$1" "${agent_program:-fence_virt}"
 }
 
-forget_sightings() {
-        host "$1" sh -ec 'rm -f /var/lib/fence-virt/node-identities; systemctl restart fence-virt-exec' || die "$1 keeps its sightings"
-}
-
 qemu_pids() {
         local name
         for name; do
@@ -326,7 +321,7 @@ type_cure() {
         local text commands command
         text=$(host "$1" fence-virtctl status --timeout=20 | tee -a /dev/stderr)
         commands=$(host "$1" fence-virtctl status --timeout=20 --json | jq -r '.problems[] | select(.severity == "fail" and .follows_from == null) |
-                .commands[], (.cure | capture("run: (?<command>virsh undefine .*)").command)')
+                .commands[], (.cure | capture("[Rr]un: (?<command>(fence-virtctl (add|remove)|virsh dumpxml) .*)").command)')
         [ -n "$commands" ] || ! echo "the status has no command" || return
         while IFS= read -r command; do
                 grep -qF -- " $command" <<<"$text" || ! echo "the status does not print $command" || return

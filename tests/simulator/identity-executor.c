@@ -105,8 +105,7 @@ static Testimony testimony_of(const GuestCluster *c, const Monitor *monitor) {
 }
 
 static void add_report(GuestCluster *c, Server *s, const Monitor *monitor) {
-        if (monitor->found.n > 0)
-                sightings_review_report(&s->sightings, c->policy, &monitor->requester);
+        sightings_review_report(&s->sightings, c->policy, &monitor->requester, &monitor->found);
         for (size_t i = 0; i < monitor->found.n; i++)
                 add(c, s, &monitor->requester, &monitor->found.list[i]);
 }
@@ -128,7 +127,7 @@ static void conclude(GuestCluster *c, Monitor *monitor) {
 static void judge(GuestCluster *c, Monitor *monitor) {
         const Testimony testimony = testimony_of(c, monitor);
 
-        if (testimony_judge(&testimony, &monitor->found) < 0)
+        if (testimony_judge(&testimony, &monitor->server->sightings, &monitor->found) < 0)
                 abort();
         add_report(c, monitor->server, monitor);
         continue_with(c, conclude);

@@ -37,7 +37,6 @@
 #define CREATE_FILES \
         "systemd-tmpfiles --create fence-virt.conf\nsystemctl restart fence-virt-gate.path fence-virt-start.path " EXECUTOR_UNIT
 #define FORGET_NODE_USERS "rm " EXEC_RUN_DIR "/" NODE_USERS_NAME " && systemctl restart fence-virt-exec"
-#define FORGET_SIGHTINGS  "rm -f " SIGHTINGS_PATH " && systemctl restart fence-virt-exec"
 #define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
 #define CONFIRMATION_RISK "a wrong confirmation lets its guests run twice, which destroys their data"
@@ -53,6 +52,9 @@
 #define REPLACE_CHANNEL "replace the channel, then shut {subject} down and start it"
 #define CHANNELS_OR_SOURCES \
         "if the fence device uses channels, give each member one with fence-virtctl add. Over TCP and multicast a bridge port gives no rights, so the group needs "
+#define DISMISS(node) "\"fence-virtctl dismiss " node "\" on each host discards this report"
+#define ELSEWHERE_CURE \
+        "if no other host runs the guest, check that the node's pair is right; starting the guest here then ends this failure. "
 #define RESTART_DEVICE \
         "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
 #define CORRECT_HOST_MAP \
@@ -413,9 +415,20 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "add reboot to Actions= in " GROUP_FILES_DIR "/{subject}.conf and reload, or give the fence device pcmk_reboot_action=off" },
         [PROBLEM_WRONG_NODE] = { "wrong-node", FAIL, "the node {subject} is the domain {domain}, not {taken}",
                 "the running cluster has reported this, so the monitor fails, and so does a fence that would stop the wrong guest. "
-                "To discard an outdated report, type on each connected host: " FORGET_SIGHTINGS,
+                "To discard an outdated report, type: fence-virtctl dismiss{all_hosts} -- {domain:q}",
                 "if the domains in these commands are guests of that cluster, run them. If the fence device has pcmk_host_map, update it as the last one prints. " RESTART_DEVICE },
         [PROBLEM_WRONG_NODE_UNKNOWN] = { "wrong-node/unknown", FAIL, "the node {subject} is the domain {domain}, which is not configured with that name" },
+        [PROBLEM_NODE_NOT_ADDED] = { "node-not-added", WARN(REQUEST), "the node {subject} cannot be fenced: {domain} is not in group {group}",
+                "the cluster of that group has this node, and its packets come from the domain {domain}. If no monitor follows, " DISMISS("{subject:q}") },
+        [PROBLEM_NODE_NOT_ADDED_UNSEEN] = { "node-not-added/unseen", WARN(NONE), "the node {subject} is not in group {group}",
+                "the cluster of that group lists this node, but has not shown whether it is a domain. If no monitor follows, " DISMISS("{subject:q}") },
+        [PROBLEM_ANY_ADD_NODE] = { "any/add-node", WARN(NONE),
+                .cure = "if crm_node -n in {domain} prints {node}, and that is the same cluster, run: {command}" },
+        [PROBLEM_ANY_ADD_UNSEEN_NODE] = { "any/add-unseen-node", WARN(NONE),
+                .cure = "nothing, if another fence device serves {node}. If it is a guest, give its domain that node in group {group}, with fence-virtctl add; a wrong pair fences the wrong guest" },
+        [PROBLEM_FENCING_DISABLED] = { "fencing-disabled", WARN(REQUEST), "the cluster of group {subject} does not fence",
+                "it had stonith-enabled=false at the last monitor of its fence device. If no monitor follows, " DISMISS("{node:q}"),
+                "the next monitor ends this warning. On a cluster node, run: pcs property set stonith-enabled=true" },
         [PROBLEM_ANY_NODE_NEEDS_PAIR] = { "any/node-needs-pair", FAIL,
                 .cure = "give {domain} this node with fence-virtctl add. As root, the status prints that command, unless the name has other characters than letters, digits, '.', '_' and '-'; "
                         "such a node needs a fence device with pcmk_host_map. " RESTART_DEVICE },
@@ -536,8 +549,11 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
                 "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
         [PROBLEM_MEMBER_RUNS_ELSEWHERE] = { "member-runs-elsewhere", FAIL, "{member} cannot be fenced: the stopped domain is an old copy of a guest that runs elsewhere", "{detail}",
-                "if another host runs the guest, remove the old copy, and connect that host or let it answer the requests. If none does, check that the node's pair is right; starting the guest here then ends this failure. "
-                "To remove the copy on {host}, but not its disks, run: virsh undefine --keep-nvram --keep-tpm --managed-save --snapshots-metadata --checkpoints-metadata --domain {subject:q}" },
+                ELSEWHERE_CURE "Otherwise connect the other host or let it answer the requests, and remove the old copy. This keeps its definition and its disks; on {host}, run: "
+                "virsh dumpxml --inactive --security-info --domain {subject:q} >/root/{uuid}.xml && "
+                "virsh undefine --keep-nvram --keep-tpm --managed-save --snapshots-metadata --checkpoints-metadata --domain {subject:q}" },
+        [PROBLEM_MEMBER_RUNS_ELSEWHERE_LISTED] = { "member-runs-elsewhere/listed", FAIL,
+                .cure = ELSEWHERE_CURE "Otherwise take the old copy out of the group, but its node cannot be fenced until the other host answers the requests, or is connected and you have added the guest again. Run: fence-virtctl remove{all_hosts} -- {group:q} {word:q}" },
         [PROBLEM_MEMBER_UNGATED] = { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "let {detail} rejoin. Or make sure that it is powered off, since " CONFIRMATION_RISK ". Then run: fence-virtctl host {detail:q} confirm-off" },
         [PROBLEM_MEMBER_UNREACHABLE] = { "member-unreachable", FAIL_OR(STOPPED_GUEST),

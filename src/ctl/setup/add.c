@@ -17,7 +17,7 @@
 
 typedef struct Add {
         Membership m;
-        bool exact, exact_keys, allow_absent, only_host;
+        bool exact, exact_keys, replace, allow_absent, only_host;
         char *shared_guests; /* to ask about once the transaction has ended, or NULL */
         const Option *options;
         char **operands; /* in argv; the domains are cut off before their nodes */
@@ -97,7 +97,9 @@ static int resolve_argument(Add *a, size_t i) {
         if (r < 0 || !node)
                 return r;
         free(TAKE(a->domains[i], must(strdup(word))));
-        bool is_reversed = r > 0 || (!is_domain_or_member(m, word) && is_domain_or_member(m, node));
+        /* The node may have the name of the member that is replaced. */
+        bool is_reversed =
+                r > 0 || (!a->replace && !is_domain_or_member(m, word) && is_domain_or_member(m, node));
         if (!is_reversed || a->exact)
                 return 0;
         return transaction_fail(&m->t,
@@ -215,6 +217,47 @@ static int drop_unnamed(Add *a) {
         return r;
 }
 
+/* The domain to which the command gives the node of this one, or NULL. */
+static const char *find_successor(const Add *a, const char *word, const char *node) {
+        Identity id = membership_identify(&a->m, word);
+        const char *successor = NULL;
+
+        for (size_t i = 0; node && i < a->n; i++) {
+                if (group_word_is_domain(a->domains[i], id))
+                        return NULL;
+                if (a->nodes[i] && strcasecmp(a->nodes[i], node) == 0)
+                        successor = a->domains[i];
+        }
+        return successor;
+}
+
+/* A member whose node goes to another member is probably some other node, so it loses only its pair. So does a member by label. */
+static int drop_replaced(Add *a) {
+        Membership *m = &a->m;
+        int r = 0;
+
+        for (size_t i = m->group.words[GROUP_MEMBERS].n; r >= 0 && i-- > 0;) {
+                const ConfWord *member = &m->group.words[GROUP_MEMBERS].list[i];
+                Identity id = membership_identify(m, member->text);
+                const char *node = group_file_node(&m->group, id),
+                           *successor = find_successor(a, member->text, node ?: id.name);
+
+                if (successor &&
+                        !(node && m->old && group_file_member(m->old, membership_identify(m, successor))))
+                        r = membership_drop(m, member);
+        }
+        for (size_t i = 0; r >= 0 && i < m->group.words[GROUP_NODES].n;) {
+                _cleanup_free_ char *domain = must(strdup(m->group.words[GROUP_NODES].list[i].text));
+                const char *node = cut_node(domain);
+
+                r = find_successor(a, domain, node) ? membership_forget_node(m, domain) : 0;
+                if (r > 0)
+                        report_change(&m->t, domain, "is no longer the node %s", node);
+                i = r > 0 ? 0 : i + 1;
+        }
+        return r;
+}
+
 static int add_key(Membership *m, const char *name) {
         _cleanup_free_ char *source = text_format("key:%s", name);
 
@@ -311,6 +354,8 @@ static int edit_group(Add *a) {
                 r = check_argument(a, i);
         for (size_t i = 0; r >= 0 && i < a->n; i++)
                 r = add_member(a, a->domains[i], a->nodes[i]);
+        if (r >= 0 && a->replace)
+                r = drop_replaced(a);
         if (r >= 0 && a->exact)
                 r = drop_unnamed(a);
         for (const char **key = a->keys; r >= 0 && *key; key++)
@@ -453,7 +498,7 @@ static int add_to_group(Add *a, const char *group) {
 
 /* Without domains, the other options have nothing to act on; --exact would empty the group. */
 static bool sets_only_host_alone(const Add *a) {
-        return a->only_host && !a->exact && !a->exact_keys && !a->allow_absent && !*a->keys;
+        return a->only_host && !a->replace && !a->exact && !a->exact_keys && !a->allow_absent && !*a->keys;
 }
 
 int verb_add(int argc, char *argv[]) {
@@ -466,6 +511,8 @@ int verb_add(int argc, char *argv[]) {
                 OPTION_DRY_RUN(&a.m.t.dry_run),
                 { "key", "NAME", "also allow the holders of this key to fence the members", .list = keys },
                 { "no-channel", NULL, "change neither domains nor sockets", .flag = &a.m.no_channel },
+                { "replace", NULL, "take the named nodes from the members that have them",
+                        .flag = &a.replace },
                 { "exact", NULL, "remove the members that are not named", .flag = &a.exact },
                 { "exact-keys", NULL, "allow only the keys that are named", .flag = &a.exact_keys },
                 { "allow-absent", NULL, "accept domains that this host lacks", .flag = &a.allow_absent },

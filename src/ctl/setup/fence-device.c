@@ -111,7 +111,7 @@ int fence_device_check(Membership *m) {
                         if (host_map_node(&map.list[k]) &&
                                 strcasecmp(node, host_map_node(&map.list[k])) == 0)
                                 return transaction_fail(&m->t,
-                                        "%s and %s would both be the cluster node %s. Give each its own node, as DOMAIN=NODE",
+                                        "%s and %s would both be the cluster node %s. Give each its own node, as DOMAIN=NODE. If one takes the place of the other, add --replace",
                                         name_of(&map.list[k]), name_of(&map.list[i]), node);
         }
         return 0;

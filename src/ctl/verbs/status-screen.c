@@ -160,6 +160,28 @@ static void add_notes(Screen *s, const HostFacts *f) {
                 add_line(s, LINE_NOTE, text_format("Backend: %s.", f->executor.backend_text), NULL);
 }
 
+/* A guest that uses the network may not be identified, and one on another host asks there. */
+static void note_silent_groups(Screen *s, const HostFacts *f, const MemberHistory *history) {
+        _cleanup_free_ char *groups = NULL;
+
+        for (size_t first = 0, n; geteuid() == 0 && first < f->n_members; first += n) {
+                bool is_silent = *f->members[first].group;
+
+                n = facts_group_size(f, first);
+                for (size_t i = first; i < first + n; i++)
+                        is_silent = is_silent && history[i].asked_usec == 0 &&
+                                    facts_member_is_here(f, &f->members[i]) &&
+                                    facts_member_needs_no_network(f, &f->members[i]);
+                if (is_silent)
+                        text_append(&groups, ", ", f->members[first].group);
+        }
+        if (groups)
+                add_line(s, LINE_NOTE,
+                        text_format("No guest of %s has asked yet, so its cluster may have no fence device.",
+                                groups),
+                        NULL);
+}
+
 /* --- the whole --- */
 
 /* As an effect, a fence that waits would only repeat its line at the top. */
@@ -206,6 +228,8 @@ Screen screen_compose(const Health *h, const MemberHistory *history) {
                 add_incident(&s, h, incident);
         else
                 add_notes(&s, h->facts);
+        if (h->ready && !incident)
+                note_silent_groups(&s, h->facts, history);
         if (h->n_members > 0)
                 s.members = make_members(h, history, incident);
         if (h->hosts[0].if_lost != IF_LOST_NOT_SAID)

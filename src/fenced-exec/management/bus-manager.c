@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "management/explain.h"
 #include "management/log-control.h"
+#include "request/witnesses.h"
 
 #define PAUSE_MIN_USEC USEC_PER_SEC
 #define PAUSE_MAX_USEC (5 * 60 * USEC_PER_SEC)
@@ -81,6 +82,22 @@ static const sd_bus_vtable trial_vtable[] = {
         SD_BUS_VTABLE_END,
 };
 
+static int on_dismiss(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        const char *name = NULL;
+        int is_dry_run = 0, r = sd_bus_message_read(call, "sb", &name, &is_dry_run);
+
+        return r < 0 ? r
+                     : sd_bus_reply_method_return(
+                               call, "u", (uint32_t) witnesses_dismiss(userdata, name, is_dry_run));
+}
+
+/* Likewise. */
+static const sd_bus_vtable witness_vtable[] = {
+        SD_BUS_VTABLE_START(SD_BUS_VTABLE_HIDDEN),
+        SD_BUS_METHOD("Dismiss", "sb", "u", on_dismiss, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_VTABLE_END,
+};
+
 static void disconnect_bus(BusManager *b) {
         explains_clear(&b->explains);
         health_calls_clear(&b->health);
@@ -138,6 +155,10 @@ static int connect_bus(BusManager *b) {
         if (r < 0)
                 return r;
         r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, TRIAL_INTERFACE, trial_vtable, b->trials);
+        if (r < 0)
+                return r;
+        r = sd_bus_add_object_vtable(
+                b->bus, NULL, BUS_PATH, WITNESS_INTERFACE, witness_vtable, b->dispatcher);
         if (r < 0)
                 return r;
         r = log_control_attach(&b->log_control, b->bus);

@@ -347,6 +347,10 @@ static void put_wrong_nodes(HealthReply *h) {
         for (size_t i = 0; i < all->n; i++) {
                 const Sighting *s = &all->list[i];
 
+                if (s->kind == SIGHTING_UNADDED)
+                        put_finding(h, "node-not-added", s->node, s->other_name, s->name);
+                if (s->kind == SIGHTING_NO_FENCING)
+                        put_finding(h, "fencing-disabled", s->node, "", s->name);
                 if (!is_wrong(h, s))
                         continue;
                 if (s->kind == SIGHTING_NOT_NODE)
@@ -601,6 +605,15 @@ static void put_waiting(HealthReply *h) {
         }
 }
 
+static void put_foreign_nodes(HealthReply *h) {
+        const Sightings *all = &h->executor->dispatcher->sightings;
+        size_t n = 0;
+
+        for (size_t i = 0; i < all->n; i++)
+                n += all->list[i].kind == SIGHTING_FOREIGN;
+        put_number(h, "foreign_nodes", n);
+}
+
 /* The reply */
 
 static void put_head(HealthReply *h) {
@@ -620,6 +633,7 @@ static void put_head(HealthReply *h) {
         }
         if (hosts && hosts_pause_left(hosts) > 0)
                 put_number(h, "paused_until", clock_usec(CLOCK_REALTIME) + hosts_pause_left(hosts));
+        put_foreign_nodes(h);
         put_waiting(h);
         close_array(h);
 

@@ -233,7 +233,7 @@ static void adopt_sightings(Dispatcher *dispatcher, PeerMessage *m) {
                 message_get_sightings(m, &told) > 0) {
                 for (size_t i = 0; i < told.found.n; i++)
                         told.found.list[i].usec = clock_usec(CLOCK_REALTIME);
-                witnesses_add(dispatcher, &told.requester, told.found.list, told.found.n);
+                witnesses_add(dispatcher, &told.requester, &told.found);
         }
         sightings_done(&told.found);
 }

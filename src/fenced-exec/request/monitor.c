@@ -151,6 +151,20 @@ static bool is_listed(const QueryResult *list, const char *entry) {
         return false;
 }
 
+/* A member that has left the cluster, and was then deleted, is no reason to stop the device. The agent of 0.9.0 reports only its own node. */
+static bool may_be_node(const RequestContext *request, const PolicyDomain *member) {
+        const NodeNames names = node_names_for(request->dispatcher->rules.policy, &request->fence.requester);
+        const NodeReport *report = request->report;
+        const char *node = node_name_of(&names, member);
+
+        if (!report || report->n < 2 || !node || wire_is_uuid(node))
+                return true;
+        for (size_t i = 0; i < report->n; i++)
+                if (strcasecmp(report->nodes[i].name, node) == 0)
+                        return true;
+        return false;
+}
+
 static void collect_unlisted_members(RequestContext *request, const QueryResult *list) {
         const Policy *policy = request->dispatcher->rules.policy;
         const FenceScope scope = fence_scope_of(request);
@@ -160,7 +174,8 @@ static void collect_unlisted_members(RequestContext *request, const QueryResult 
                 const PolicyDomain domain = { entry, wire_is_uuid(entry) ? entry : "", "" };
 
                 if (!policy_word_is_label(entry) && !policy_allows_absent(policy, group, entry) &&
-                        may_fence(&scope, &domain) && !is_listed(list, entry))
+                        may_fence(&scope, &domain) && !is_listed(list, entry) &&
+                        may_be_node(request, &domain))
                         (void) conf_list_add(&request->unlisted, entry);
         }
 }

@@ -74,9 +74,9 @@ static int tell_peers(NodeCheck *check) {
 static void judge(NodeCheck *check) {
         const Testimony testimony = testimony_of(check);
 
-        sightings_drop_unconfirmed(&check->dispatcher->sightings, testimony.policy, testimony.requester);
-        (void) testimony_judge(&testimony, &check->found); /* it keeps what it has found */
-        witnesses_add(check->dispatcher, testimony.requester, check->found.list, check->found.n);
+        (void) testimony_judge(
+                &testimony, &check->dispatcher->sightings, &check->found); /* it keeps what it has found */
+        witnesses_add(check->dispatcher, testimony.requester, &check->found);
         if (check->found.n == 0 || !backends_have_peers(&check->dispatcher->backends) ||
                 tell_peers(check) < 0)
                 conclude(check);

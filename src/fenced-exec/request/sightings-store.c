@@ -32,6 +32,10 @@ static const char *const kinds[N_SIGHTING_KINDS] = {
         [SIGHTING_IS_NODE] = "is",
         [SIGHTING_NOT_NODE] = "is-not",
         [SIGHTING_ELSEWHERE] = "elsewhere",
+        [SIGHTING_REPORT] = "report",
+        [SIGHTING_UNADDED] = "unadded",
+        [SIGHTING_FOREIGN] = "foreign",
+        [SIGHTING_NO_FENCING] = "no-fencing",
 };
 
 static const char *const lives[] = {

@@ -50,10 +50,12 @@ DomainStop witnesses_find_stop(const Dispatcher *dispatcher, const WitnessedLook
         return (DomainStop){ domain->power != POWER_NOT_HERE, stopped_usec, stopped_usec };
 }
 
-void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sighting *list, size_t n) {
-        if (requester && n > 0)
-                sightings_review_report(&dispatcher->sightings, dispatcher->rules.policy, requester);
-        for (size_t i = 0; i < n; i++) {
+void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sightings *found) {
+        const Sighting *list = found->list;
+
+        if (requester)
+                sightings_review_report(&dispatcher->sightings, dispatcher->rules.policy, requester, found);
+        for (size_t i = 0; i < found->n; i++) {
                 int r = sightings_add(&dispatcher->sightings, dispatcher->rules.policy, requester, &list[i]);
                 char text[SIGHTING_TEXT_SIZE];
 
@@ -92,7 +94,7 @@ static void ask_bridges(Dispatcher *dispatcher, const WitnessedLookup *lookup, c
                         return;
         }
         if (s.kind != SIGHTING_NONE)
-                witnesses_add(dispatcher, NULL, &s, 1);
+                witnesses_add(dispatcher, NULL, &(Sightings){ &s, 1 });
 }
 
 DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup) {
@@ -114,6 +116,15 @@ void witnesses_review_list(Dispatcher *dispatcher, const WorkerRecord *domains, 
 void witnesses_review_policy(Dispatcher *dispatcher) {
         sightings_review_policy(&dispatcher->sightings, dispatcher->rules.policy);
         sightings_store_save(&dispatcher->sightings_store);
+}
+
+size_t witnesses_dismiss(Dispatcher *dispatcher, const char *name, bool is_dry_run) {
+        size_t n = sightings_dismiss(&dispatcher->sightings, name, is_dry_run);
+
+        if (n > 0 && !is_dry_run)
+                log_notice("The operator has dismissed what the witnesses have seen of %s.", name);
+        sightings_store_save(&dispatcher->sightings_store);
+        return n;
 }
 
 Objection witnesses_explain(const Dispatcher *dispatcher, const Sighting *s) {

@@ -20,9 +20,11 @@ typedef struct WitnessedLookup {
 [[nodiscard]] DomainStop witnesses_take_lookup(Dispatcher *dispatcher, const WitnessedLookup *lookup);
 
 /* requester: see sightings_add(). */
-void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sighting *list, size_t n);
+void witnesses_add(Dispatcher *dispatcher, const Requester *requester, const Sightings *found);
 void witnesses_review_list(Dispatcher *dispatcher, const WorkerRecord *domains, size_t n, bool is_complete);
 void witnesses_review_policy(Dispatcher *dispatcher);
+/* See sightings_dismiss(). */
+size_t witnesses_dismiss(Dispatcher *dispatcher, const char *name, bool is_dry_run);
 
 /* Why a request fails. */
 typedef struct Objection {

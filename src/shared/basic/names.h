@@ -108,6 +108,7 @@
  *   Explain (s requester, s action, s target) -> (b allowed, s group, s reason, s name, s uuid) */
 #define MANAGER_NAME            "org.fencevirt1"
 #define MANAGER_INTERFACE       "org.fencevirt1.Manager"
+#define WITNESS_INTERFACE       "org.fencevirt1.Witnesses" /* not public, and only for root */
 #define POLKIT_ACTION_EXPLAIN   "org.fencevirt1.explain"
 #define POLKIT_ACTION_LOG_LEVEL "org.fencevirt1.set-log-level"
 

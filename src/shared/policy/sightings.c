@@ -11,7 +11,9 @@ bool sighting_is_valid(const Sighting *s) {
         return s->kind > SIGHTING_NONE && s->kind < N_SIGHTING_KINDS && IS_TEXT(s->node) &&
                IS_TEXT(s->name) && IS_TEXT(s->labels) && IS_TEXT(s->other_name) && wire_is_uuid(s->uuid) &&
                (s->node[0] || s->kind == SIGHTING_ELSEWHERE) &&
-               (s->kind == SIGHTING_NOT_NODE ? wire_is_uuid(s->other_uuid) : !s->other_uuid[0]);
+               (s->other_uuid[0] ? wire_is_uuid(s->other_uuid) &&
+                                           (s->kind == SIGHTING_NOT_NODE || s->kind == SIGHTING_UNADDED)
+                                 : s->kind != SIGHTING_NOT_NODE);
 }
 
 void sightings_done(Sightings *all) {
@@ -42,6 +44,8 @@ bool requester_may_fence(const Policy *policy, const Requester *requester, const
 
 /* The domain that is the node may have been given the name of the one that is not. */
 bool sighting_is_about(const Sighting *s, const PolicyDomain *domain) {
+        if (sighting_is_remark(s))
+                return false;
         if (uuid_equal(s->uuid, domain->uuid))
                 return true;
         return s->kind != SIGHTING_IS_NODE && streq(s->name, domain->name) &&
@@ -69,7 +73,8 @@ static const char *configured_node(const Sighting *s, const Policy *policy) {
 }
 
 static bool differs_from_policy(const Sighting *s, const Policy *policy) {
-        if (s->kind == SIGHTING_ELSEWHERE || !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
+        if (s->kind == SIGHTING_ELSEWHERE || sighting_is_remark(s) ||
+                !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
                 return false;
         const char *node = configured_node(s, policy);
         if (s->kind == SIGHTING_NOT_NODE)
@@ -101,6 +106,25 @@ static bool repeats(const Sighting *s, const Sighting *old) {
                s->usec - old->usec < SIGHTING_RENEW_USEC;
 }
 
+static bool has_remark(const Sightings *all, const Sighting *remark) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Sighting *s = &all->list[i];
+
+                if (s->kind == remark->kind && has_node(s, remark->node) && streq(s->uuid, remark->uuid) &&
+                        streq(s->other_uuid, remark->other_uuid))
+                        return true;
+        }
+        return false;
+}
+
+static int add_remark(Sightings *all, Sighting remark) {
+        if (remark.kind == SIGHTING_REPORT || has_remark(all, &remark))
+                return 0;
+        remark.life = SIGHTING_KEPT;
+        all->has_changed = true;
+        return sightings_append(all, &remark);
+}
+
 int sightings_add(Sightings *all, const Policy *policy, const Requester *requester, const Sighting *s) {
         Sighting added = *s;
         bool is_known = false, is_repeated = false;
@@ -110,6 +134,8 @@ int sightings_add(Sightings *all, const Policy *policy, const Requester *request
         if (requester ? !requester_may_fence(policy, requester, SIGHTING_DOMAIN(s))
                       : !policy_is_fenceable(policy, SIGHTING_DOMAIN(s)))
                 return 0;
+        if (sighting_is_remark(s))
+                return add_remark(all, *s);
         added.life = s->kind == SIGHTING_ELSEWHERE || differs_from_policy(s, policy) ? SIGHTING_KEPT
                                                                                      : SIGHTING_EXPIRES;
         for (size_t i = all->n; i-- > 0;) {
@@ -153,7 +179,8 @@ static Presences find_in_list(const Sighting *s, const WorkerRecord *domains, si
 
         for (const WorkerRecord *d = domains; d && d < domains + n; d++) {
                 p.other_exists = p.other_exists || uuid_equal(s->other_uuid, d->uuid);
-                if (!sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }))
+                if (!uuid_equal(s->uuid, d->uuid) &&
+                        !sighting_is_about(s, &(PolicyDomain){ d->name, d->uuid, d->labels }))
                         continue;
                 p.exists = true;
                 p.runs = p.runs || d->state == WORKER_STATE_RUNNING;
@@ -209,8 +236,13 @@ void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRec
 
                 if (is_complete && follow_changes(s, domains, n))
                         has_followed = all->has_changed = true;
-                if (has_expired(s, now_usec) || has_ended(s, find_in_list(s, domains, n), is_complete))
+                const Presences p = find_in_list(s, domains, n);
+                if (has_expired(s, now_usec) || has_ended(s, p, is_complete))
                         drop(all, i);
+                else if (is_complete && s->kind == SIGHTING_UNADDED && s->other_uuid[0] && !p.other_exists) {
+                        s->other_uuid[0] = s->other_name[0] = '\0';
+                        all->has_changed = true;
+                }
         }
         if (has_followed)
                 sightings_review_policy(all, policy);
@@ -223,11 +255,23 @@ static bool has_lost_pair(const Sighting *s, const Policy *policy) {
         return s->kind == SIGHTING_ELSEWHERE && s->node[0] && node && !has_node(s, node);
 }
 
+/* A domain that has joined by a label is noticed at the next report. */
+static bool was_added(const Sighting *s, const Policy *policy) {
+        if (s->kind != SIGHTING_UNADDED && s->kind != SIGHTING_FOREIGN)
+                return false;
+        NodeNames names = node_names_of(policy, SIGHTING_DOMAIN(s));
+        NodeTarget target;
+        if (s->other_uuid[0])
+                return node_names_narrow(&names, &(PolicyDomain){ s->other_name, s->other_uuid, "" });
+        return node_find_target(&names, s->node, &target, &(Reason){}) && target.is_member;
+}
+
 void sightings_review_policy(Sightings *all, const Policy *policy) {
         for (size_t i = all->n; i-- > 0;) {
                 Sighting *s = &all->list[i];
 
                 if (!policy_is_fenceable(policy, SIGHTING_DOMAIN(s)) || has_lost_pair(s, policy) ||
+                        was_added(s, policy) ||
                         (s->kind == SIGHTING_NOT_NODE && !differs_from_policy(s, policy)))
                         drop(all, i);
                 else if (s->kind == SIGHTING_IS_NODE && is_kept(s) && !differs_from_policy(s, policy)) {
@@ -237,22 +281,49 @@ void sightings_review_policy(Sightings *all, const Policy *policy) {
         }
 }
 
-void sightings_drop_unconfirmed(Sightings *all, const Policy *policy, const Requester *requester) {
-        for (size_t i = all->n; i-- > 0;)
-                if (all->list[i].life == SIGHTING_UNCONFIRMED &&
-                        requester_may_fence(policy, requester, SIGHTING_DOMAIN(&all->list[i])))
-                        drop(all, i);
+/* Two clusters with maps may share a group, so the report must have the domain of the remark. */
+static bool is_withdrawn(const Sighting *remark, const Sightings *found) {
+        bool is_complete = false, is_of_cluster = false;
+
+        for (size_t i = 0; i < found->n; i++) {
+                is_complete = is_complete || found->list[i].kind == SIGHTING_REPORT;
+                is_of_cluster = is_of_cluster || streq(found->list[i].uuid, remark->uuid);
+        }
+        return is_complete && is_of_cluster && !has_remark(found, remark);
 }
 
-void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester) {
-        sightings_drop_unconfirmed(all, policy, requester);
+void sightings_review_report(
+        Sightings *all, const Policy *policy, const Requester *requester, const Sightings *found) {
         for (size_t i = all->n; i-- > 0;) {
                 const Sighting *s = &all->list[i];
+                bool is_outdated = sighting_is_remark(s)
+                                           ? is_withdrawn(s, found)
+                                           : found->n > 0 && !is_kept(s) && differs_from_policy(s, policy);
 
-                if (!is_kept(s) && differs_from_policy(s, policy) &&
+                if ((is_outdated || s->life == SIGHTING_UNCONFIRMED) &&
                         requester_may_fence(policy, requester, SIGHTING_DOMAIN(s)))
                         drop(all, i);
         }
+}
+
+/* Another cluster may have a node of the same name, so that selects no objection. */
+static bool has_name(const Sighting *s, const char *name) {
+        if (streq(s->other_name, name) || uuid_equal(s->other_uuid, name))
+                return true;
+        return sighting_is_remark(s) ? has_node(s, name) : streq(s->name, name) || uuid_equal(s->uuid, name);
+}
+
+size_t sightings_dismiss(Sightings *all, const char *name, bool is_dry_run) {
+        size_t n = 0;
+
+        for (size_t i = all->n; name[0] && i-- > 0;) {
+                if (!has_name(&all->list[i], name))
+                        continue;
+                n++;
+                if (!is_dry_run)
+                        drop(all, i);
+        }
+        return n;
 }
 
 static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t now_usec) {
@@ -325,7 +396,10 @@ const Sighting *sightings_fail_monitor(const Sightings *all, const Testimony *t,
 }
 
 void sighting_describe(const Sighting *s, char ret[static SIGHTING_TEXT_SIZE]) {
-        if (s->kind == SIGHTING_IS_NODE)
+        if (sighting_is_remark(s))
+                (void) snprintf(ret, SIGHTING_TEXT_SIZE, "the cluster of the domain %.*s has the node %s",
+                        SHOWN, s->name, s->node);
+        else if (s->kind == SIGHTING_IS_NODE)
                 (void) snprintf(ret, SIGHTING_TEXT_SIZE,
                         "the cluster has shown that the domain %.*s is the node %s", SHOWN, s->name,
                         s->node);

@@ -23,6 +23,12 @@ typedef enum SightingKind : uint32_t {
         SIGHTING_NOT_NODE = 2, /* the configuration takes the domain for the node, but `other` is that */
         SIGHTING_ELSEWHERE =
                 3, /* it is stopped, and its guest has shown a sign of life since. `node` is "" if a bridge has seen that */
+        /* The rest are remarks on the cluster of the domain. They are for the status, and forbid nothing */
+        SIGHTING_REPORT = 4, /* the remarks that follow replace the earlier ones. It is not kept */
+        SIGHTING_UNADDED =
+                5, /* the requester cannot fence the node. `other` is its domain, if that was seen */
+        SIGHTING_FOREIGN = 6, /* the same, but the node is no domain that could be added */
+        SIGHTING_NO_FENCING = 7, /* it has stonith-enabled=false. `node` is any of its nodes */
         N_SIGHTING_KINDS,
 } SightingKind;
 
@@ -46,10 +52,14 @@ typedef struct Sighting {
 
 #define SIGHTING_DOMAIN(s) (&(const PolicyDomain){ (s)->name, (s)->uuid, (s)->labels })
 
+static inline bool sighting_is_remark(const Sighting *s) {
+        return s->kind >= SIGHTING_REPORT;
+}
+
 /* For one that was read from a file or a peer. */
 [[nodiscard]] bool sighting_is_valid(const Sighting *s);
 
-/* At most one of each kind for a domain. A zeroed one is empty. */
+/* At most one of each kind for a domain, and one remark of each kind for a domain and node. A zeroed one is empty. */
 typedef struct Sightings {
         Sighting *list;
         size_t n;
@@ -91,7 +101,7 @@ typedef struct Testimony {
         const Testimony *t, const Sightings *all, const WorkerRecord *domain);
 
 /* Appends what the report shows to *ret, for sightings_add() on each host. -ENOMEM. */
-int testimony_judge(const Testimony *t, Sightings *ret);
+int testimony_judge(const Testimony *t, const Sightings *all, Sightings *ret);
 
 /* For a sign of life of the domain's guest at that time, from either witness. SIGHTING_NONE if it shows nothing. */
 Sighting sighting_of_life(
@@ -107,10 +117,11 @@ void sightings_review_stop(Sightings *all, const PolicyDomain *domain, const Dom
 void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRecord *domains, size_t n,
         bool is_complete, uint64_t now_usec);
 void sightings_review_policy(Sightings *all, const Policy *policy);
-/* At any monitor. */
-void sightings_drop_unconfirmed(Sightings *all, const Policy *policy, const Requester *requester);
-/* Before those of a report are added. A pair that has changed since the last report is wrong only if this one shows that again. */
-void sightings_review_report(Sightings *all, const Policy *policy, const Requester *requester);
+/* At any monitor, before those of its report are added. A pair that has changed since the last report is wrong only if this one shows that again. */
+void sightings_review_report(
+        Sightings *all, const Policy *policy, const Requester *requester, const Sightings *found);
+/* For the operator: discards those that have this domain, and the remarks on this node, unless it is a dry run. Returns their number. */
+size_t sightings_dismiss(Sightings *all, const char *name, bool is_dry_run);
 
 /* The verdicts */
 

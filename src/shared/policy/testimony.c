@@ -13,8 +13,16 @@ static bool runs(const WorkerRecord *d) {
         return d->state == WORKER_STATE_RUNNING;
 }
 
+static size_t count_cards(const WorkerRecord *d) {
+        size_t n = 0;
+
+        while (n < WORKER_MACS_MAX && !mac_is_zero(&d->macs[n]))
+                n++;
+        return n;
+}
+
 static bool has_mac(const WorkerRecord *d, const struct ether_addr *mac) {
-        for (size_t i = 0; i < WORKER_MACS_MAX && !mac_is_zero(&d->macs[i]); i++)
+        for (size_t i = count_cards(d); i-- > 0;)
                 if (mac_equal(&d->macs[i], mac))
                         return true;
         return false;
@@ -45,6 +53,12 @@ static Sighting sighting_new(
         return s;
 }
 
+static Sighting with_other(Sighting s, const WorkerRecord *other) {
+        COPY_STRING(s.other_name, other->name);
+        COPY_STRING(s.other_uuid, other->uuid);
+        return s;
+}
+
 static bool was_stopped_at(const DomainStop *stop, uint64_t usec) {
         return stop->since_usec != 0 && stop->since_usec < usec &&
                usec - stop->since_usec > SIGHTING_MARGIN_USEC;
@@ -62,11 +76,17 @@ bool testimony_needs_stop(const Testimony *t, const Sightings *all, const Worker
         const PolicyDomain domain = domain_of(d);
 
         for (size_t i = 0; i < t->report->n; i++)
-                if (is_paired(t, &names, d, t->report->nodes[i].name))
+                if (t->report->nodes[i].sign != NODE_SIGN_NONE &&
+                        is_paired(t, &names, d, t->report->nodes[i].name))
                         return true;
-        for (size_t i = 0; i < all->n; i++)
-                if (all->list[i].kind == SIGHTING_ELSEWHERE && sighting_is_about(&all->list[i], &domain))
+        for (size_t i = 0; i < all->n; i++) {
+                const Sighting *s = &all->list[i];
+
+                if (s->kind == SIGHTING_ELSEWHERE && sighting_is_about(s, &domain))
                         return may_fence(t, d);
+                if (s->kind == SIGHTING_UNADDED && uuid_equal(s->other_uuid, d->uuid))
+                        return true;
+        }
         return false;
 }
 
@@ -107,6 +127,8 @@ static bool is_requester(const Testimony *t, const ReportedNode *node) {
 }
 
 static const WorkerRecord *find_seen(const Testimony *t, const NodeNames *names, const ReportedNode *node) {
+        if (node->sign == NODE_SIGN_NONE)
+                return NULL;
         return is_requester(t, node) ? find_running(t, t->requester->uuid) : find_by_mac(t, names, node);
 }
 
@@ -162,7 +184,7 @@ static uint64_t time_of_life(const Testimony *t, const ReportedNode *node) {
 static bool may_be_router(const Cluster *cluster, const ReportedNode *node, const WorkerRecord *seen) {
         NodeNames common = cluster->names;
 
-        return node->sign != NODE_SIGN_SELF && !mac_is_zero(&seen->macs[1]) && !narrow_to(&common, seen);
+        return node->sign != NODE_SIGN_SELF && count_cards(seen) > 1 && !narrow_to(&common, seen);
 }
 
 /* With the same MAC address, the packets may have been the paired domain's own. */
@@ -185,13 +207,8 @@ static Sighting judge_paired(
         const PolicyDomain domain = domain_of(paired);
         if (seen && may_be_router(&cluster, node, seen))
                 seen = NULL;
-        if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired)) {
-                Sighting s = sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec);
-
-                COPY_STRING(s.other_name, seen->name);
-                COPY_STRING(s.other_uuid, seen->uuid);
-                return s;
-        }
+        if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired))
+                return with_other(sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec), seen);
         /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
         if (paired->saved && node->sign != NODE_SIGN_SELF)
                 return (Sighting){};
@@ -206,14 +223,120 @@ static int append(const Testimony *t, Sighting s, Sightings *all) {
         return s.kind == SIGHTING_NONE ? 0 : sightings_append(all, &s);
 }
 
-int testimony_judge(const Testimony *t, Sightings *ret) {
+/* The remarks */
+
+static const Sighting *find_remark(const Testimony *t, const Sightings *all, const char *node) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Sighting *s = &all->list[i];
+
+                if ((s->kind == SIGHTING_UNADDED || s->kind == SIGHTING_FOREIGN) &&
+                        strcasecmp(s->node, node) == 0 &&
+                        requester_may_fence(t->policy, t->requester, SIGHTING_DOMAIN(s)))
+                        return s;
+        }
+        return NULL;
+}
+
+/* The domain that an earlier report has shown, unless this one rules it out. It may have crashed just after it was heard. */
+static const WorkerRecord *find_remembered(
+        const Testimony *t, const Sighting *old, const ReportedNode *node) {
+        const WorkerRecord *found = NULL;
+
+        for (const WorkerRecord *d = t->domains; old && d < t->domains + t->n; d++) {
+                if (!uuid_equal(d->uuid, old->other_uuid))
+                        continue;
+                if (node->sign != NODE_SIGN_NONE &&
+                        was_stopped_at(&t->stops[d - t->domains], time_of_life(t, node)))
+                        return NULL;
+                if (runs(d) && !mac_is_zero(&node->mac) && !mac_is_zero(&d->macs[0]))
+                        return NULL;
+                found = d;
+        }
+        return found;
+}
+
+static size_t count_holders(const Testimony *t, const struct ether_addr *mac) {
+        size_t n = 0;
+
+        for (const WorkerRecord *d = t->domains; d < t->domains + t->n; d++)
+                n += runs(d) && has_mac(d, mac);
+        return n;
+}
+
+/* Whether the address of the node says which machine it is. The nodes of a cluster, and clones, usually have the same number of cards. */
+static bool has_telling_mac(
+        const Testimony *t, const Cluster *cluster, const ReportedNode *node, const WorkerRecord *member) {
+        const WorkerRecord *seen = find_by_mac(t, &cluster->names, node);
+
+        if (mac_is_zero(&node->mac) || count_holders(t, &node->mac) > 1)
+                return false;
+        return !seen || !may_be_router(cluster, node, seen) || count_cards(seen) == count_cards(member);
+}
+
+/* None if the requester can fence the node. member: any in its cluster. */
+static Sighting judge_coverage(const Testimony *t, const Sightings *all, const Cluster *cluster,
+        const ReportedNode *node, const WorkerRecord *member) {
+        const WorkerRecord *paired = find_paired(t, &cluster->names, node->name);
+        const Sighting *old = find_remark(t, all, node->name);
+        const PolicyDomain domain = domain_of(member);
+        Sighting remark = sighting_new(SIGHTING_UNADDED, &domain, node->name, t->usec);
+        bool is_telling = is_requester(t, node) || has_telling_mac(t, cluster, node, paired ?: member);
+        const WorkerRecord *d =
+                (is_telling ? find_seen(t, &cluster->names, node) : NULL) ?: find_remembered(t, old, node);
+        NodeTarget target;
+
+        /* A clone with several cards is no ground for an objection, but is worth a warning. */
+        if ((d && may_fence(t, d)) || (paired && !(d && may_be_router(cluster, node, d))))
+                return (Sighting){};
+        if (d && !policy_protects(t->policy, &(PolicyDomain){ d->name, d->uuid, d->labels }))
+                return with_other(remark, d);
+        /* A map may give the node any member, also one of an independent host. */
+        if (paired || !t->by_names || !node_find_target(&cluster->names, node->name, &target, &(Reason){}) ||
+                target.is_member)
+                return (Sighting){};
+        if (d || is_telling || (old && old->kind == SIGHTING_FOREIGN))
+                remark.kind = SIGHTING_FOREIGN;
+        return remark;
+}
+
+/* Any member that is in the requester's cluster, or NULL. */
+static const WorkerRecord *find_any_member(const Testimony *t, const NodeNames *names) {
+        for (const ReportedNode *node = t->report->nodes; node < t->report->nodes + t->report->n; node++) {
+                const WorkerRecord *d = find_paired(t, names, node->name) ?: find_seen(t, names, node);
+
+                if (d && may_fence(t, d))
+                        return d;
+        }
+        return NULL;
+}
+
+/* The agent of 0.9.0 reports only its own node. */
+static int append_remarks(const Testimony *t, const Sightings *all, const Cluster *cluster, Sightings *ret) {
+        const WorkerRecord *member = find_any_member(t, &cluster->names);
+
+        if (!member || t->report->n < 2 || policy_n_groups(t->policy) == 0)
+                return 0;
+        const PolicyDomain domain = domain_of(member);
+        const char *first = t->report->nodes[0].name;
+        int r = append(t, sighting_new(SIGHTING_REPORT, &domain, first, t->usec), ret);
+        if (r >= 0 && t->report->lacks_fencing)
+                r = append(t, sighting_new(SIGHTING_NO_FENCING, &domain, first, t->usec), ret);
+        for (const ReportedNode *node = t->report->nodes; r >= 0 && node < t->report->nodes + t->report->n;
+                node++)
+                r = append(t, judge_coverage(t, all, cluster, node, member), ret);
+        return r;
+}
+
+int testimony_judge(const Testimony *t, const Sightings *all, Sightings *ret) {
         const Cluster cluster = find_cluster(t);
-        int r = 0;
+        int r = append_remarks(t, all, &cluster, ret);
 
         for (size_t i = 0; i < t->report->n && r >= 0; i++) {
                 const ReportedNode *node = &t->report->nodes[i];
                 const WorkerRecord *seen = find_seen(t, &cluster.names, node);
 
+                if (node->sign == NODE_SIGN_NONE)
+                        continue;
                 r = append(t, judge_paired(t, cluster, node, seen), ret);
                 if (r < 0 || !seen || !may_fence(t, seen) || may_be_router(&cluster, node, seen))
                         continue;

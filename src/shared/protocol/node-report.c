@@ -29,22 +29,24 @@ static char letter_of(const ReportedNode *node) {
         assert(node->age_sec <= NODE_REPORT_AGE_MAX);
         while (n * n < node->age_sec)
                 n++;
-        return node->sign == NODE_SIGN_SELF ? 's' : (char) ('A' + n - 1);
+        if (node->sign == NODE_SIGN_MEMBER)
+                return (char) ('A' + n - 1);
+        return node->sign == NODE_SIGN_SELF ? 's' : 'l';
 }
 
 static bool take_letter(char letter, ReportedNode *node) {
         unsigned n = letter >= 'A' && letter <= 'Z' ? (unsigned) (letter - 'A') + 1 : 0;
 
-        node->sign = letter == 's' ? NODE_SIGN_SELF : NODE_SIGN_MEMBER;
+        node->sign = letter == 's' ? NODE_SIGN_SELF : n > 0 ? NODE_SIGN_MEMBER : NODE_SIGN_NONE;
         node->age_sec = n * n;
-        return letter == 's' || n > 0;
+        return node->sign != NODE_SIGN_NONE || letter == 'l';
 }
 
 void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SIZE]) {
-        size_t n = 0;
+        size_t n = (size_t) snprintf(
+                ret, NODE_REPORT_SIZE, "%s", report->lacks_fencing ? NODE_REPORT_NO_FENCING : "");
 
         assert(report->n <= NODE_REPORT_NODES_MAX);
-        ret[0] = '\0';
         for (const ReportedNode *node = report->nodes; node < report->nodes + report->n; node++) {
                 const uint8_t *mac = node->mac.ether_addr_octet;
 
@@ -75,7 +77,7 @@ static bool is_new(const NodeReport *report, const ReportedNode *node) {
 }
 
 NodeReport node_report_parse(const char *text) {
-        NodeReport report = {};
+        NodeReport report = { .lacks_fencing = starts_with(text, NODE_REPORT_NO_FENCING) };
         ReportedNode node;
 
         for (const char *end; report.n < NODE_REPORT_NODES_MAX && (end = strchr(text, ',')) &&

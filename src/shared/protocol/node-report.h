@@ -7,14 +7,19 @@
 
 #include <net/ethernet.h>
 
+/* Has the form of an entry, which older hosts skip. */
+#define NODE_REPORT_NO_FENCING "f000000000000-,"
+
 enum {
         NODE_REPORT_NODES_MAX = 32,
         NODE_REPORT_ENTRY_MAX = 1 + 2 * ETH_ALEN + EXTENSION_NODE_MAX + 1, /* bytes */
-        NODE_REPORT_SIZE = NODE_REPORT_NODES_MAX * NODE_REPORT_ENTRY_MAX + 1, /* of the text, with its NUL */
+        NODE_REPORT_SIZE = NODE_REPORT_NODES_MAX * NODE_REPORT_ENTRY_MAX +
+                           sizeof(NODE_REPORT_NO_FENCING), /* of the text, with its NUL */
 };
 
 typedef enum NodeSign {
-        NODE_SIGN_MEMBER = 0, /* the agent's corosync has heard it */
+        NODE_SIGN_NONE = 0, /* it is only in the list of nodes */
+        NODE_SIGN_MEMBER, /* the agent's corosync has heard it */
         NODE_SIGN_SELF, /* it is the agent's own node */
 } NodeSign;
 
@@ -30,6 +35,7 @@ typedef struct ReportedNode {
 typedef struct NodeReport {
         size_t n;
         ReportedNode nodes[NODE_REPORT_NODES_MAX];
+        bool lacks_fencing; /* the cluster has stonith-enabled=false */
 } NodeReport;
 
 /* True for 1 to EXTENSION_NODE_MAX characters of ASCII, without blanks or commas. */

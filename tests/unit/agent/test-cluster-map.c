@@ -45,14 +45,26 @@ Test(cluster_map, nodes_beyond_the_limit_are_left_out) {
 Test(cluster_map, the_names_of_pacemaker_replace_those_of_corosync) {
         char text[] =
                 "nodelist.node.0.name (str) = reloaded\nnodelist.node.0.nodeid (u32) = 7\nnodelist.node.1.nodeid (u32) = 2\n"
-                "nodelist.node.2.name (str) = new\nnodelist.node.2.nodeid (u32) = 3\n",
-             names[] = "remote1 remote1 member\n2 node2 lost\n3  lost\n7 node1 member\n";
+                "nodelist.node.2.name (str) = new\nnodelist.node.2.nodeid (u32) = 3\n";
         ClusterMap map = cluster_map_parse(text);
 
-        cluster_map_take_names(&map, names);
+        cluster_map_take_cib(&map,
+                "<xpath-query>\n<node id=\"3a\" type=\"remote\" uname=\"3a\"/>\n<node id=\"2\" uname=\"node2\"/>\n"
+                "<node uname=\"node1\" id=\"7\">\n</node>\n</xpath-query>");
         cr_expect_str_eq(map.nodes[0].name, "node1");
         cr_expect_str_eq(map.nodes[1].name, "node2");
-        cr_expect_str_empty(map.nodes[2].name);
+        cr_expect_str_eq(map.nodes[2].name, "new");
+        cr_expect_not(map.lacks_fencing);
+}
+
+Test(cluster_map, fencing_can_be_disabled_under_either_name) {
+        ClusterMap map = {};
+
+        cluster_map_take_cib(&map, "<nvpair id=\"a\" name=\"stonith-enabled\" value=\"No\"/>");
+        cr_expect(map.lacks_fencing);
+        cluster_map_take_cib(&map,
+                "<nvpair name=\"fencing-enabled\" value=\"true\"/><nvpair name=\"other\" value=\"false\"/>");
+        cr_expect_not(map.lacks_fencing);
 }
 
 static ClusterMap with_statistics(const char *lines) {

@@ -39,16 +39,10 @@ Test(names, exchanged_names_are_corrected_together) {
         expect_commands("fence-virtctl add web web2=node1 web1=node2 --no-channel");
 }
 
-Test(names, an_exchange_is_undone_although_one_guest_was_not_seen) {
+Test(names, a_guest_that_was_not_seen_gets_no_pair) {
         stop(web2);
         see("node2", "web1", "web2");
-        expect_commands("fence-virtctl add web web1=node2 web2=node1 --no-channel");
-}
-
-Test(names, it_does_not_keep_a_name_that_is_a_node) {
-        write_group("web", "Members=web1 web2");
-        see("web2", "web1", "web2");
-        expect_commands("fence-virtctl add web web1=web2 web2=" WEB2 " --no-channel");
+        expect_commands("fence-virtctl add web web1=node2 --replace --no-channel");
 }
 
 Test(names, a_full_name_goes_to_all_hosts_with_the_word_of_the_file) {
@@ -61,42 +55,20 @@ Test(names, a_full_name_goes_to_all_hosts_with_the_word_of_the_file) {
 Test(names, a_domain_is_named_once) {
         see("node2", "web1", "web2");
         see("node2", "web1", "");
-        expect_commands("fence-virtctl add web web1=node2 web2=node1 --no-channel");
+        expect_commands("fence-virtctl add web web1=node2 --replace --no-channel");
 }
 
 Test(names, a_clone_replaces_a_stopped_member) {
         stop(web2);
         see("node2", "web2-new", "web2");
-        expect_commands("fence-virtctl remove web web2; fence-virtctl add web web2-new=node2");
-}
-
-Test(names, a_running_member_loses_only_its_node_to_a_clone) {
-        see("node2", "web2-new", "web2");
-        expect_commands("fence-virtctl add web web2-new=node2 web2=web2");
-}
-
-Test(names, so_does_a_member_by_label) {
-        write_group("web", "Members=metadata:web\nNodes=web1=node1 web2=node2");
-        stop(web2);
-        see("node2", "web2-new", "web2");
-        expect_commands("fence-virtctl add web web2-new=node2 web2=web2");
+        expect_commands("fence-virtctl add web web2-new=node2 --replace");
 }
 
 Test(names, a_clone_of_a_guest_with_a_key_gets_no_channel) {
         use_key(UNIT_TCP);
         stop(web2);
         see("web2", "web2-new", "web2");
-        expect_commands("fence-virtctl remove web web2; fence-virtctl add web web2-new=web2 --no-channel");
-}
-
-Test(names, a_clone_joins_connected_hosts_before_it_gets_the_name_of_a_domain) {
-        write_group("web", "Members=web1 web2");
-        (void) connect_peer(BACKEND_CLUSTER, PEER_UP);
-        stop(web2);
-        see("web2", "new", "web2");
-        expect_commands(
-                "fence-virtctl add web new --no-channel --all-hosts; fence-virtctl remove web web2 --all-hosts; "
-                "fence-virtctl add web new=web2 --all-hosts");
+        expect_commands("fence-virtctl add web web2-new=web2 --replace --no-channel");
 }
 
 Test(names, a_further_group_of_the_domain_stays_as_it_is) {
@@ -109,10 +81,26 @@ Test(names, a_further_group_of_the_domain_stays_as_it_is) {
 
 Test(names, the_name_of_a_domain_stays_text) {
         see("node2", "-$(reboot)", "web2");
-        expect_commands("fence-virtctl add -- web '-$(reboot)=node2' web2=web2");
+        expect_commands("fence-virtctl add --replace -- web '-$(reboot)=node2'");
 }
 
 Test(names, a_node_that_add_would_refuse_gets_no_command) {
         see("$(reboot)", "web2", "");
         expect_commands("");
+}
+
+FINDS(a_node_was_not_added, PROBLEM_NODE_NOT_ADDED, LIMITS, "run: fence-virtctl add web web3=node3",
+        add_finding(PROBLEM_NODE_NOT_ADDED, "node3", "web3", "web1"))
+FINDS(a_renamed_member_is_replaced, PROBLEM_NODE_NOT_ADDED, LIMITS, "add web shop2=web2 --replace",
+        add_finding(PROBLEM_NODE_NOT_ADDED, "web2", "shop2", "web1"))
+FINDS(a_node_that_was_never_heard_gets_no_pair, PROBLEM_NODE_NOT_ADDED_UNSEEN, WARNS, "a wrong pair",
+        add_finding(PROBLEM_NODE_NOT_ADDED, "node3", "", "web1"))
+FINDS(a_cluster_does_not_fence, PROBLEM_FENCING_DISABLED, LIMITS, "the cluster of group web",
+        add_finding(PROBLEM_FENCING_DISABLED, "node1", "", "web1"))
+
+Test(names, the_verdict_counts_physical_nodes) {
+        f->executor.n_foreign_nodes = 1;
+        _cleanup_(health_clear) Health h = judge();
+        cr_expect_str_eq(h.summary,
+                "Ready: 2 of 2 guests can be fenced; 1 more node is left to another fence device");
 }

@@ -158,3 +158,10 @@ FINDS(a_node_was_unknown, PROBLEM_REQUEST_DENIED, WARNS, "nothing, if web2 is a 
         give_pairs(); ask_for_unknown_node()->target = "web2")
 FINDS(a_request_was_refused, PROBLEM_REQUEST_REFUSED, WARNS, "copy the key", ask_doctor();
         see(REQUEST_REFUSED, FENCE_CAUSE_UNKNOWN_KEY, ""))
+
+FINDS(the_fence_of_a_node_that_was_not_added_is_denied, PROBLEM_LAST_FENCE_FAILED, FAILS,
+        "add web web3=node3", add_finding(PROBLEM_NODE_NOT_ADDED, "node3", "web3", "web1");
+        see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_NODE, "node3"))
+FINDS(so_is_that_of_its_domain_in_a_map, PROBLEM_LAST_FENCE_FAILED, FAILS, "add web web3=node3",
+        add_finding(PROBLEM_NODE_NOT_ADDED, "node3", "web3", "web1");
+        see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web3"))

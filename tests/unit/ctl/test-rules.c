@@ -262,8 +262,8 @@ FINDS(a_member_has_invalid_labels, PROBLEM_MEMBER_LABELS, FAILS, "METADATA", ref
 FINDS(a_peer_protects_a_member, PROBLEM_MEMBER_DENIED_BY_PEER, FAILS, "on its host", refuse(web2, MEMBER_CAUSE_DENIED_BY_PEER))
 FINDS(a_member_migrates, PROBLEM_MEMBER_MIGRATING, FAILS, "virsh suspend web2", refuse(web2, MEMBER_CAUSE_MIGRATING))
 FINDS(a_member_may_still_write, PROBLEM_MEMBER_STATE_UNKNOWN_PENDING_WRITE, FAILS, "restore the path", refuse(web2, MEMBER_CAUSE_PENDING_WRITE))
-FINDS(a_member_is_an_old_copy, PROBLEM_MEMBER_RUNS_ELSEWHERE, FAILS, "--domain web2", refuse(web2, MEMBER_CAUSE_RUNS_ELSEWHERE))
-FINDS(an_old_copy_is_a_failure_without_groups, PROBLEM_MEMBER_RUNS_ELSEWHERE, FAILS, "copy on kvm1",
+FINDS(a_member_is_an_old_copy, PROBLEM_MEMBER_RUNS_ELSEWHERE_LISTED, FAILS, "remove -- web web2", refuse(web2, MEMBER_CAUSE_RUNS_ELSEWHERE))
+FINDS(an_old_copy_is_a_failure_without_groups, PROBLEM_MEMBER_RUNS_ELSEWHERE, FAILS, ">/root/" WEB2 ".xml && virsh undefine",
         f->executor.n_groups = 0; web1->group = web2->group = ""; refuse(web2, MEMBER_CAUSE_RUNS_ELSEWHERE))
 FINDS(a_member_is_not_declared, PROBLEM_MEMBER_UNGATED, FAILS, "host kvm2 confirm-off", refuse(web2, MEMBER_CAUSE_UNGATED))
 FINDS(members_are_out_of_reach, PROBLEM_MEMBER_UNREACHABLE, FAILS, "web1, web2", refuse(web1, MEMBER_CAUSE_UNREACHABLE); refuse(web2, MEMBER_CAUSE_UNREACHABLE))

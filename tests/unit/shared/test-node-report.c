@@ -12,7 +12,7 @@
 static const uint8_t seqno[4] = { 1, 2, 3, 0xab };
 
 static NodeReport largest_report(void) {
-        NodeReport report = { NODE_REPORT_NODES_MAX };
+        NodeReport report = { NODE_REPORT_NODES_MAX, .lacks_fencing = true };
 
         for (int i = 0; i < NODE_REPORT_NODES_MAX; i++) {
                 ReportedNode *node = &report.nodes[i];
@@ -49,6 +49,7 @@ Test(node_report, parsing_keeps_what_is_valid_up_to_the_first_fault) {
                 { "", "" },
                 { "s" MAC "a,C" MAC "b,Z" MAC "c,", "s" MAC "a,C" MAC "b,Z" MAC "c," },
                 { "s" MAC "a,C" MAC "node2", "s" MAC "a," }, /* it may be the beginning of node22 */
+                { NODE_REPORT_NO_FENCING "l" MAC "a,", NODE_REPORT_NO_FENCING "l" MAC "a," },
                 { "x" MAC "a,C" MAC "b,", "C" MAC "b," }, /* of a later version */
                 { "d" MAC "a,n" MAC "b,s" MAC "c,", "s" MAC "c," }, /* the answers that 0.9.0 reports */
                 { "C" MAC "a,Z" MAC "A,C" MAC "b,", "C" MAC "a,C" MAC "b," },
@@ -74,7 +75,8 @@ Test(node_report, an_age_is_rounded_up) {
         for (unsigned age = 1; age <= NODE_REPORT_AGE_MAX; age++) {
                 char text[NODE_REPORT_SIZE];
 
-                node_report_format(&(NodeReport){ 1, { { .age_sec = age, .name = "a" } } }, text);
+                node_report_format(
+                        &(NodeReport){ 1, { { NODE_SIGN_MEMBER, .age_sec = age, .name = "a" } } }, text);
                 unsigned read = node_report_parse(text).nodes[0].age_sec;
                 cr_expect(read >= age && read < 3 * age, "%u: %u", age, read);
         }

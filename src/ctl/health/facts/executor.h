@@ -163,6 +163,7 @@ typedef struct ExecutorFacts { /* NOLINT(clang-analyzer-optin.performance.Paddin
         const char *paused_until_text;
         Maintenance maintenance; /* without an answer, from its record */
         const char *maintenance_since_text; /* NULL if that is unknown */
+        size_t n_foreign_nodes; /* in the guests' clusters: physical nodes, and guests of independent hosts */
         WaitingFence *waiting;
         size_t n_waiting;
         HealthHost *hosts; /* this host first, also without an answer */

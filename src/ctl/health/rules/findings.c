@@ -158,8 +158,9 @@ static void add_findings(const HostFacts *f, bool of_maintenance, Problems *out)
         for (size_t i = 0; i < f->executor.n_findings; i++) {
                 const Finding *finding = &f->executor.findings[i];
 
-                if (finding->kind == PROBLEM_WRONG_NODE) /* see wrong-nodes.c */
-                        continue;
+                if (finding->kind == PROBLEM_WRONG_NODE || finding->kind == PROBLEM_NODE_NOT_ADDED ||
+                        finding->kind == PROBLEM_FENCING_DISABLED)
+                        continue; /* see wrong-nodes.c */
                 if ((key_for(f, finding) == PROBLEM_PEER_UNREACHABLE_MAINTENANCE) == of_maintenance)
                         add_finding(f, finding, out);
         }

@@ -128,6 +128,10 @@ static char *count_guests(const Health *h) {
                         n_elsewhere == 1 ? "is" : "are");
         if (n_hosts > 1)
                 free(TAKE(count, text_format("%s on %zu hosts", count, n_hosts)));
+        size_t n_foreign = h->facts->executor.n_foreign_nodes;
+        if (n_foreign > 0)
+                free(TAKE(count, text_format("%s; %zu more %s left to another fence device", count,
+                                         n_foreign, n_foreign == 1 ? "node is" : "nodes are")));
         /* Only that host knows whether somebody works on it, or it has failed to return from a reboot. */
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
                 if (host->state == PEER_MAINTENANCE)

@@ -169,6 +169,15 @@ static void explain_absence(const HostFacts *f, const HealthMember *member, Prob
                 spelling_explain_member(f, member, p);
 }
 
+/* The definition stays, since it may be the only one. */
+static void offer_removal(const HostFacts *f, const HealthMember *member, Problem *p) {
+        const char *word = facts_member_word(f, member->facts);
+
+        if (word)
+                problem_amend(p, PROBLEM_MEMBER_RUNS_ELSEWHERE_LISTED, "group", member->group, "word", word,
+                        "all_hosts", f->executor.n_hosts > 1 ? " --all-hosts" : "");
+}
+
 static void add_problems_of_cause(const HostFacts *f, const HealthMember *members, MemberCause cause,
         Severity severity, Problems *out) {
         const Affected affected = find_affected(members, f->n_members, cause, severity);
@@ -183,6 +192,8 @@ static void add_problems_of_cause(const HostFacts *f, const HealthMember *member
 
                 if (cause == MEMBER_CAUSE_ABSENT)
                         explain_absence(f, affected.named[i], p);
+                if (cause == MEMBER_CAUSE_RUNS_ELSEWHERE)
+                        offer_removal(f, affected.named[i], p);
         }
         if (affected.n_more > 0) {
                 Problem *p = problem_add(out, causes[cause].problem, "");

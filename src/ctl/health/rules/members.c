@@ -5,18 +5,9 @@
 #include "health/rules/requesters.h"
 #include "qemu/stop-rule.h"
 
-static bool is_member(const HostFacts *f, const char *word) {
-        for (size_t i = 0; i < f->n_members; i++)
-                if (streq(f->members[i].name, word) || streq(f->members[i].uuid, word))
-                        return true;
-        return false;
-}
-
-/* A member that is left to another host is no misspelling of another member. */
+/* A member that was deleted, or is left to another host, is no misspelling of another member. */
 static const char *find_nearest(const HostFacts *f, const MemberFacts *member) {
-        bool is_elsewhere = member->answer.cause == MEMBER_CAUSE_ELSEWHERE;
-
-        return is_elsewhere && *member->nearest && is_member(f, member->nearest) ? "" : member->nearest;
+        return *member->nearest && facts_find_member(f, member->nearest) ? "" : member->nearest;
 }
 
 static const char *find_node(const HostFacts *f, const MemberFacts *member) {

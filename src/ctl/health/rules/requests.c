@@ -5,6 +5,7 @@
 
 #include "conf/suggestion.h"
 #include "health/rules/rules.h"
+#include "health/rules/wrong-nodes.h"
 #include "protocol/wire.h"
 #include "util/host-map.h"
 
@@ -157,11 +158,19 @@ static const HealthMember *find_meant(
         return NULL;
 }
 
+static const Finding *find_unadded(const HostFacts *f, const SeenRequest *request) {
+        if (request->cause != FENCE_CAUSE_UNKNOWN_NODE && request->cause != FENCE_CAUSE_NO_GROUP)
+                return NULL;
+        return unadded_node_find(f, find_group(f, request), request->target);
+}
+
 /* Pacemaker also asks for physical nodes, and for whatever name an administrator types. But a UUID comes from a map. */
 static Bearing find_bearing(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
         bool is_unknown = request->cause == FENCE_CAUSE_UNKNOWN_NODE ||
                           (request->cause == FENCE_CAUSE_UNKNOWN_DOMAIN && !wire_is_uuid(request->target));
 
+        if (find_unadded(f, request))
+                return BEARS_ON_NAMES;
         if (find_group_without_key(f, members, request))
                 return BEARS_ON_ATTEMPT;
         if (is_unknown && !find_meant(f, members, request))
@@ -304,8 +313,13 @@ static void add_cure(
         const char *without_key = find_group_without_key(f, members, request),
                    *group = without_key ?: find_group(f, request);
         ProblemKey cure = without_key ? PROBLEM_ANY_NO_GROUP : causes[request->cause].cure;
+        const Finding *unadded = find_unadded(f, request);
         char device[DEVICE_ID_SIZE];
 
+        if (unadded && (*unadded->detail || !meant)) {
+                unadded_node_cure(f, members, unadded, p);
+                return;
+        }
         if (cure == PROBLEM_ANY_UNKNOWN_NODE && meant && *group) {
                 _cleanup_free_ char *pair = text_format(
                         "%s=%s", facts_member_word(f, meant->facts) ?: meant->name, request->target);

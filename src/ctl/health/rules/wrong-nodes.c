@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The nodes that the running cluster has shown to be other domains than the configuration says, and the commands that correct their groups.
- * A finding has the node as its subject, the domain that was seen as its detail, and the domain that is taken for the node as its hint. */
+/* What the running cluster has shown to differ from the groups, and the commands that correct them. A finding has the node as its subject,
+ * and the domain that was seen as its detail. The hint of a wrong node is the domain that is taken for it, and that of the others is any
+ * member in the same cluster. */
 
+#include "health/rules/wrong-nodes.h"
 #include "health/rules/rules.h"
 #include "util/host-map.h"
 
 #include <strings.h>
 
-#define FOR_EACH_WRONG_NODE(seen, f)                                                            \
+#define FOR_EACH_FINDING(seen, f, wanted)                                                       \
         for (const Finding *(seen) = (f)->executor.findings;                                    \
                 (seen) && (seen) < (f)->executor.findings + (f)->executor.n_findings; (seen)++) \
-                if ((seen)->kind == PROBLEM_WRONG_NODE)
+                if ((seen)->kind == (wanted))
 
 typedef struct Group {
         const HostFacts *f;
@@ -20,38 +22,8 @@ typedef struct Group {
         size_t n;
 } Group;
 
-/* The operands of one command after the group's name, quoted for a shell. */
-typedef struct Operands {
-        char *text;
-        bool has_dash;
-} Operands;
-
-static void operands_done(Operands *operands) {
-        free(operands->text);
-}
-
-/* node: NULL for the domain alone. */
-static void append_operand(Operands *operands, const char *domain, const char *node) {
-        _cleanup_free_ char *word = text_format("%s%s%s", domain, node ? "=" : "", node ?: ""),
-                            *quoted = shell_quote(word);
-
-        text_append(&operands->text, " ", quoted);
-        operands->has_dash = operands->has_dash || *domain == '-';
-}
-
-static void add_command(
-        const Group *g, const char *verb, const Operands *operands, const char *option, Problem *p) {
-        const char *all_hosts = g->f->executor.n_hosts > 1 ? " --all-hosts" : "";
-        _cleanup_free_ char *group = shell_quote(g->members->group);
-
-        if (!operands->text)
-                return;
-        if (operands->has_dash || *g->members->group == '-')
-                problem_command_take(p, text_format("fence-virtctl %s%s%s -- %s %s", verb, option, all_hosts,
-                                                group, operands->text));
-        else
-                problem_command_take(p, text_format("fence-virtctl %s %s %s%s%s", verb, group,
-                                                operands->text, option, all_hosts));
+static Group group_at(const HostFacts *f, const HealthMember *members, size_t first) {
+        return (Group){ f, members, members + first, facts_group_size(f, first) };
 }
 
 static const HealthMember *find_member(const Group *g, const char *name) {
@@ -59,11 +31,6 @@ static const HealthMember *find_member(const Group *g, const char *name) {
                 if (streq(member->name, name))
                         return member;
         return NULL;
-}
-
-/* Hosts that lack the domain know it only by the word in Members=. */
-static const char *word_of(const Group *g, const HealthMember *member) {
-        return facts_member_word(g->f, member->facts) ?: member->name;
 }
 
 static bool has_node(const HealthMember *member, const char *node) {
@@ -89,56 +56,6 @@ static bool concerns(const Group *g, const Finding *seen) {
         return !is_paired && (find_member(g, seen->detail) || (taken && has_node(taken, seen->subject)));
 }
 
-/* "add" takes each domain once, and only a plain name for its node. */
-static bool is_corrected(const Group *g, const Finding *seen) {
-        for (const Finding *earlier = g->f->executor.findings; earlier < seen; earlier++)
-                if (earlier->kind == PROBLEM_WRONG_NODE && streq(earlier->detail, seen->detail) &&
-                        concerns(g, earlier))
-                        return false;
-        return host_map_is_plain(seen->subject) && concerns(g, seen);
-}
-
-/* The finding that takes the member's node away, unless another gives it a new one. NULL if there is none. */
-static const Finding *find_loss(const Group *g, const HealthMember *member) {
-        const Finding *loss = NULL;
-
-        FOR_EACH_WRONG_NODE(seen, g->f) {
-                if (!is_corrected(g, seen))
-                        continue;
-                if (streq(seen->detail, member->name))
-                        return NULL;
-                if (has_node(member, seen->subject))
-                        loss = seen;
-        }
-        return loss;
-}
-
-/* A stopped domain that a new one has replaced. After an exchange among members, it is rather a node that has not been seen yet. */
-static bool is_replaced(const Group *g, const HealthMember *member, const Finding *loss) {
-        return !find_member(g, loss->detail) && member->verdict.state != MEMBER_ON &&
-               facts_member_word(g->f, member->facts);
-}
-
-/* Whether no node has that name once the pair of this member is corrected. */
-static bool is_free_node(const Group *g, const char *name, const HealthMember *corrected) {
-        bool is_free = host_map_is_plain(name);
-
-        for (size_t i = 0; i < g->n; i++)
-                is_free = is_free && (&g->members[i] == corrected || !has_node(&g->members[i], name));
-        FOR_EACH_WRONG_NODE(seen, g->f)
-        is_free = is_free && strcasecmp(seen->subject, name) != 0;
-        return is_free;
-}
-
-/* For a member whose real node was not seen: the other one of two exchanged names, or else its own, as without a pair. */
-static const char *spare_node(const Group *g, const HealthMember *member, const Finding *loss) {
-        const HealthMember *winner = find_member(g, loss->detail);
-
-        if (winner && *winner->node && *member->node && is_free_node(g, winner->node, winner))
-                return winner->node;
-        return is_free_node(g, member->name, NULL) || !*member->uuid ? member->name : member->uuid;
-}
-
 static bool uses_channels(const Group *g) {
         const HealthGroup *group = executor_find_group(&g->f->executor, g->members->group);
 
@@ -148,43 +65,62 @@ static bool uses_channels(const Group *g) {
         return group && !group->has_network_sources;
 }
 
-/* "add" refuses to give two members one node, so all pairs change in one command, and a replaced member leaves before. */
+static bool has_domain(const Finding *const *pairs, size_t n, const char *name) {
+        for (size_t i = 0; i < n; i++)
+                if (streq(pairs[i]->detail, name))
+                        return true;
+        return false;
+}
+
+/* One "add" with the pairs that were seen, and no other. Nobody knows the node of a member that only loses its own. */
+static char *format_add(const Group *g, const Finding *const *pairs, size_t n) {
+        _cleanup_free_ char *operands = shell_quote(g->members->group);
+        bool has_dash = *g->members->group == '-', needs_channel = false, replaces = false;
+
+        for (size_t i = 0; i < n; i++) {
+                const HealthMember *member = find_member(g, pairs[i]->detail);
+                /* Hosts that lack the domain know it only by the word in Members=. */
+                const char *word = member ? facts_member_word(g->f, member->facts) : NULL;
+                _cleanup_free_ char *pair = text_format(
+                                            "%s=%s", word ?: pairs[i]->detail, pairs[i]->subject),
+                                    *quoted = shell_quote(pair);
+
+                text_append(&operands, " ", quoted);
+                has_dash = has_dash || *pair == '-';
+                needs_channel = needs_channel || (!member && uses_channels(g));
+                for (member = g->members; member < g->members + g->n; member++)
+                        if (has_node(member, pairs[i]->subject) && !has_domain(pairs, n, member->name))
+                                replaces = true;
+        }
+        _cleanup_free_ char *options = text_format("%s%s%s", replaces ? " --replace" : "",
+                needs_channel ? "" : " --no-channel", g->f->executor.n_hosts > 1 ? " --all-hosts" : "");
+        return has_dash ? text_format("fence-virtctl add%s -- %s", options, operands)
+                        : text_format("fence-virtctl add %s%s", operands, options);
+}
+
+/* "add" refuses to give two members one node, so all pairs change in one command. It takes each domain once, and only a plain name for
+ * its node. */
 static void correct_group(const Group *g, Problem *p) {
-        _cleanup_(operands_done) Operands joining = {}, leaving = {}, pairs = {};
-        const char *option = " --no-channel";
-        size_t n_left = g->n;
+        _cleanup_free_ const Finding **pairs = must(calloc(g->f->executor.n_findings, sizeof(*pairs)));
+        size_t n = 0;
 
-        FOR_EACH_WRONG_NODE(seen, g->f) {
-                const HealthMember *member = find_member(g, seen->detail);
-
-                if (!is_corrected(g, seen))
-                        continue;
-                append_operand(&pairs, member ? word_of(g, member) : seen->detail, seen->subject);
-                if (!member && uses_channels(g))
-                        option = "";
-                /* A host that has only the old domain would take the pair for a reversed one, unless it begins with a member. */
-                if (!member && g->f->executor.n_hosts > 1 && find_member(g, seen->subject))
-                        append_operand(&joining, seen->detail, strchr(seen->detail, '=') ? "" : NULL);
-        }
-        for (const HealthMember *member = g->members; member < g->members + g->n; member++) {
-                const Finding *loss = find_loss(g, member);
-
-                /* The group's file would go with its last member. */
-                if (loss && is_replaced(g, member, loss) && n_left > 1) {
-                        append_operand(&leaving, word_of(g, member), NULL);
-                        n_left--;
-                } else if (loss)
-                        append_operand(&pairs, word_of(g, member), spare_node(g, member, loss));
-        }
-        add_command(g, "add", &joining, " --no-channel", p);
-        add_command(g, "remove", &leaving, "", p);
-        add_command(g, "add", &pairs, option, p);
+        FOR_EACH_FINDING(seen, g->f, PROBLEM_WRONG_NODE)
+                if (host_map_is_plain(seen->subject) && concerns(g, seen) &&
+                        !has_domain(pairs, n, seen->detail))
+                        pairs[n++] = seen;
+        if (n > 0)
+                problem_command_take(p, format_add(g, pairs, n));
 }
 
 /* Each problem has the commands for all, so that causes.c can show them once. */
-static void add_cure(const HostFacts *f, const HealthMember *members, const Finding *seen, Problem *p) {
+static void add_wrong_node(
+        const HostFacts *f, const HealthMember *members, const Finding *seen, Problems *out) {
+        Problem *p = problem_add(out, *seen->hint ? PROBLEM_WRONG_NODE : PROBLEM_WRONG_NODE_UNKNOWN,
+                seen->subject, "domain", seen->detail, "taken", seen->hint, "all_hosts",
+                f->executor.n_hosts > 1 ? " --all-hosts" : "");
+
         for (size_t first = 0; first < f->n_members; first += facts_group_size(f, first)) {
-                const Group g = { f, members, members + first, facts_group_size(f, first) };
+                const Group g = group_at(f, members, first);
 
                 if (group_files_find(&f->configuration.groups, g.members->group))
                         correct_group(&g, p);
@@ -195,12 +131,61 @@ static void add_cure(const HostFacts *f, const HealthMember *members, const Find
                         "domain", seen->detail);
 }
 
-void judge_wrong_nodes(const HostFacts *f, const HealthMember *members, Problems *out) {
-        FOR_EACH_WRONG_NODE(seen, f) {
-                if (f->group && !facts_find_member(f, seen->detail) && !facts_find_member(f, seen->hint))
+/* The group that gives the finding's member its node, or else its first. It is empty if there is none. */
+static Group find_cluster(const HostFacts *f, const HealthMember *members, const Finding *seen) {
+        Group found = {};
+
+        for (size_t first = 0; first < f->n_members; first += facts_group_size(f, first)) {
+                const Group g = group_at(f, members, first);
+                const HealthMember *member = find_member(&g, seen->hint);
+
+                if (member && *member->node)
+                        return g;
+                if (member && found.n == 0)
+                        found = g;
+        }
+        return found;
+}
+
+const Finding *unadded_node_find(const HostFacts *f, const char *group, const char *target) {
+        FOR_EACH_FINDING(seen, f, PROBLEM_NODE_NOT_ADDED) {
+                if (strcasecmp(seen->subject, target) != 0 && !(*target && streq(seen->detail, target)))
                         continue;
-                Problem *p = problem_add(out, *seen->hint ? PROBLEM_WRONG_NODE : PROBLEM_WRONG_NODE_UNKNOWN,
-                        seen->subject, "domain", seen->detail, "taken", seen->hint);
-                add_cure(f, members, seen, p);
+                for (const MemberFacts *member = f->members; member < f->members + f->n_members; member++)
+                        if (streq(member->group, group) && streq(member->name, seen->hint))
+                                return seen;
+        }
+        return NULL;
+}
+
+void unadded_node_cure(const HostFacts *f, const HealthMember *members, const Finding *seen, Problem *p) {
+        const Group g = find_cluster(f, members, seen);
+
+        assert(g.members);
+        _cleanup_free_ char *command =
+                *seen->detail && host_map_is_plain(seen->subject) ? format_add(&g, &seen, 1) : NULL;
+        problem_amend(p, command ? PROBLEM_ANY_ADD_NODE : PROBLEM_ANY_ADD_UNSEEN_NODE, "node", seen->subject,
+                "domain", seen->detail, "group", g.members->group, "command", command);
+}
+
+void judge_wrong_nodes(const HostFacts *f, const HealthMember *members, Problems *out) {
+        FOR_EACH_FINDING(seen, f, PROBLEM_WRONG_NODE)
+                if (!f->group || facts_find_member(f, seen->detail) || facts_find_member(f, seen->hint))
+                        add_wrong_node(f, members, seen, out);
+        FOR_EACH_FINDING(seen, f, PROBLEM_NODE_NOT_ADDED) {
+                const Group g = find_cluster(f, members, seen);
+
+                if (g.members && facts_find_member(f, seen->hint))
+                        unadded_node_cure(f, members, seen,
+                                problem_add(out,
+                                        *seen->detail ? PROBLEM_NODE_NOT_ADDED
+                                                      : PROBLEM_NODE_NOT_ADDED_UNSEEN,
+                                        seen->subject, "domain", seen->detail, "group", g.members->group));
+        }
+        FOR_EACH_FINDING(seen, f, PROBLEM_FENCING_DISABLED) {
+                const Group g = find_cluster(f, members, seen);
+
+                if (g.members && facts_find_member(f, seen->hint))
+                        problem_add(out, PROBLEM_FENCING_DISABLED, g.members->group, "node", seen->subject);
         }
 }

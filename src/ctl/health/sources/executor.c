@@ -220,6 +220,7 @@ static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
                 start_gate_names, _START_GATE_MAX, find_property(reader, "", "gate"), START_GATE_NONE);
         e->loaded_usec = strtoull(find_property(reader, "", "loaded"), NULL, 10);
         e->paused_until_usec = strtoull(find_property(reader, "", "paused_until"), NULL, 10);
+        e->n_foreign_nodes = strtoul(find_property(reader, "", "foreign_nodes"), NULL, 10);
         e->maintenance = has_answered ? read_maintenance(reader) : maintenance_load(DIR_GATE);
         e->hosts[0] =
                 read_host(reader, 0, e->host, peer_state_names[has_answered ? PEER_UP : PEER_UNRESPONSIVE]);

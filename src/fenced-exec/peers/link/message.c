@@ -316,7 +316,7 @@ static const Field sighting_fields[] = {
 };
 static const Layout sighting_layout = LAYOUT(sighting_fields);
 
-enum { SIGHTINGS_MAX = 2 * NODE_REPORT_NODES_MAX };
+enum { SIGHTINGS_MAX = 2 * NODE_REPORT_NODES_MAX + 2 };
 
 static_assert(SIGHTINGS_MAX * (sizeof(Sighting) + 16) + 4096 < LINK_MESSAGE_MAX, "those of a report fit");
 

@@ -10,6 +10,7 @@
 #define SELF(mac, node)   "s52540000000" #mac node ","
 #define MEMBER(mac, node) "C52540000000" #mac node "," /* it was alive within nine seconds */
 #define ROUTED(node)      "C000000000000" node ","
+#define SILENT(node)      "l000000000000" node ","
 #define NODE1             SELF(1, "node1")
 #define ALL               NODE1 MEMBER(2, "node2") MEMBER(3, "node3")
 
@@ -121,10 +122,8 @@ static bool monitor_passes_since(const char *text, uint64_t usec) {
                 } else
                         memset(listed[i].macs, 0, sizeof(listed[i].macs));
         }
-        sightings_drop_unconfirmed(&sightings, policy, &requester);
-        cr_assert_eq(testimony_judge(&t, &found), 0);
-        if (found.n > 0)
-                sightings_review_report(&sightings, policy, &requester);
+        cr_assert_eq(testimony_judge(&t, &sightings, &found), 0);
+        sightings_review_report(&sightings, policy, &requester, &found);
         for (size_t i = 0; i < found.n; i++)
                 cr_assert_geq(sightings_add(&sightings, policy, &requester, &found.list[i]), 0);
         const Sighting *s = sightings_fail_monitor(&sightings, &t, now);
@@ -714,4 +713,134 @@ Test(sightings, a_guest_that_names_no_node_means_the_one_of_the_pair) {
         cr_expect(sightings_object(&sightings, &target, now));
         target.is_from_guest = false;
         cr_expect_not(sightings_object(&sightings, &target, now));
+}
+
+/* Remarks on the cluster */
+
+/* As "KIND NODE DOMAIN;" for each. */
+static const char *remarks(void) {
+        static const char *const kinds[] = { [SIGHTING_UNADDED] = "unadded",
+                [SIGHTING_FOREIGN] = "foreign",
+                [SIGHTING_NO_FENCING] = "no-fencing" };
+        static char text[1024];
+        size_t n = 0;
+
+        text[0] = '\0';
+        for (const Sighting *s = sightings.list; s && s < sightings.list + sightings.n; s++)
+                if (sighting_is_remark(s))
+                        n += (size_t) snprintf(text + n, sizeof(text) - n, "%s %s %s;", kinds[s->kind],
+                                s->node, s->other_name);
+        return text;
+}
+
+static void expect_remarks(const char *report, const char *wanted) {
+        cr_expect(monitor_passes(report), "%s", report);
+        cr_expect_str_eq(remarks(), wanted, "%s: \"%s\"", report, remarks());
+}
+
+static void see_unadded(void) {
+        create("web4", 4);
+        expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 web4;");
+}
+
+Test(sightings, members_cause_no_remark) {
+        stop("web3");
+        pass(60);
+        expect_remarks(NODE1 MEMBER(9, "node2") SILENT("node3"), "");
+        undefine("web3");
+        expect_remarks(NODE1 ROUTED("node2") MEMBER(9, "node3"), "");
+}
+
+Test(sightings, a_guest_that_was_not_added_is_remembered_after_its_crash) {
+        see_unadded();
+        stop("web4");
+        expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 web4;");
+        restart_executor();
+        pass(24 * 3600);
+        configure(RIGHT);
+        expect_remarks(ALL SILENT("node4"), "unadded node4 web4;");
+        expect_allowed("node1", "web1");
+}
+
+Test(sightings, but_not_if_its_node_runs_on_without_it) {
+        see_unadded();
+        stop("web4");
+        pass(60);
+        expect_remarks(ALL MEMBER(4, "node4"), "foreign node4 ;");
+}
+
+Test(sightings, its_remark_ends_with_the_add_or_when_it_leaves_the_cluster) {
+        see_unadded();
+        expect_remarks(ALL, "");
+        expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 web4;");
+        configure(RIGHT " web4=node4\nMembers=web4");
+        cr_expect_str_empty(remarks());
+}
+
+Test(sightings, nor_does_it_outlast_the_member_that_it_names) {
+        see_unadded();
+        undefine("web1");
+        expect_remarks(SELF(2, "node2") MEMBER(4, "node4"), "unadded node4 web4;");
+}
+
+Test(sightings, neither_a_router_nor_a_twin_is_offered) {
+        create("router", 9);
+        domains[find("router")].macs[1].ether_addr_octet[0] = 2;
+        expect_remarks(ALL MEMBER(9, "metal"), "unadded metal ;");
+        create("db4", 4);
+        create("web4", 4);
+        expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 ;");
+}
+
+Test(sightings, a_clone_with_several_cards_gets_a_warning) {
+        create("clone", 9);
+        domains[find("clone")].macs[1].ether_addr_octet[0] = 2;
+        expect_remarks(NODE1 MEMBER(9, "node2"), "");
+        domains[find("web2")].macs[1].ether_addr_octet[0] = 4;
+        expect_remarks(NODE1 MEMBER(9, "node2"), "unadded node2 clone;");
+}
+
+Test(sightings, a_deleted_domain_is_not_offered) {
+        see_unadded();
+        undefine("web4");
+        list(true);
+        cr_expect_str_eq(remarks(), "unadded node4 ;");
+}
+
+Test(sightings, a_physical_node_stays_one_while_it_is_down) {
+        expect_remarks(ALL SILENT("metal"), "unadded metal ;");
+        expect_remarks(ALL MEMBER(9, "metal"), "foreign metal ;");
+        sightings.has_changed = false;
+        expect_remarks(MEMBER(1, "node1") SELF(2, "node2") SILENT("metal"), "foreign metal ;");
+        cr_expect_not(sightings.has_changed);
+}
+
+Test(sightings, with_a_map_only_a_domain_that_was_seen_counts) {
+        by_names = false;
+        expect_remarks(ALL MEMBER(9, "metal") SILENT("node4"), "");
+        see_unadded();
+}
+
+Test(sightings, another_cluster_in_the_same_group_ends_no_remark) {
+        by_names = false;
+        create("lab1", 5);
+        configure(RIGHT "\nMembers=lab1");
+        see_unadded();
+        expect_remarks(SELF(5, "first") SILENT("second"), "unadded node4 web4;");
+}
+
+Test(sightings, fencing_is_off_until_a_report_says_otherwise) {
+        expect_remarks(NODE_REPORT_NO_FENCING ALL, "no-fencing node1 ;");
+        expect_remarks(NODE1, "no-fencing node1 ;");
+        expect_remarks("s000000000000node1," ROUTED("node2"), "");
+}
+
+Test(sightings, the_operator_dismisses_an_objection) {
+        see_clone();
+        cr_expect_eq(sightings_dismiss(&sightings, "", false), 0);
+        cr_expect_eq(sightings_dismiss(&sightings, "node2", false), 0, "another cluster may have a node2");
+        cr_expect_eq(sightings_dismiss(&sightings, "clone", true), 1);
+        expect_refused("node2", "web2", "the domain clone");
+        cr_expect_eq(sightings_dismiss(&sightings, "web2", false), 1);
+        expect_allowed("node2", "web2");
 }
