@@ -64,12 +64,15 @@ static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
         return true;
 }
 
+/* A record without addresses means that they are unknown. So a domain that has no interface gets the broadcast address, which no node has. */
 static void fill_macs(const char *xml, WorkerRecord *record) {
         DomainInterface interfaces[WORKER_MACS_MAX];
         size_t n = domain_xml_interfaces(xml ?: "", interfaces);
 
         for (size_t i = 0; i < n; i++)
                 record->macs[i] = interfaces[i].mac;
+        if (xml && n == 0)
+                memset(&record->macs[0], 0xff, sizeof(record->macs[0]));
 }
 
 static bool needs_macs(const Job *job, const WorkerRecord *record) {
