@@ -13,6 +13,7 @@
 #                                    ovn           OVN with its defaults, on that. Each card needs ovn_port HOST DOMAIN ADDRESS first
 #                                    macvtap       macvtap, and a macvlan device for the host
 #                                    router        a bridge without an address, from which a router leads to the host. No multicast
+#   uplink_at_boot HOST            after "uplinked": each boot creates that bridge again
 #   $network_host                  the host's address as its guests see it. Except with "router", that is on its interface lan
 #   network_forwards HOST          succeeds when every port of lan has passed the spanning tree's delay
 #   network_guests_up HOST KIND [FILE=PATH...]   guests_up with network_guests_image, network_up, and a key on HOST
@@ -47,9 +48,20 @@ network_bridge() {
         host "$1" sh -ec 'ip link add lan address 52:54:00:00:00:07 type bridge; ip addr add 10.99.0.1/24 dev lan; ip link set lan up'
 }
 
-network_uplinked() {
-        host "$1" sh -ec "ip link add lan address 02:00:00:00:00:0${1#h} type bridge mcast_snooping 0; ip addr flush dev eth0
+uplink_script() { # HOST
+        echo "ip link add lan address 02:00:00:00:00:0${1#h} type bridge mcast_snooping 0; ip addr flush dev eth0
                 ip link set eth0 master lan; ip addr add $(address "$1")/24 dev lan; ip addr add 10.99.0.${1#h}/24 dev lan; ip link set lan up"
+}
+
+network_uplinked() {
+        host "$1" sh -ec "$(uplink_script "$1")"
+}
+
+uplink_at_boot() {
+        uplink_script "$1" | put "$1" /root/uplink
+        printf '%s\n' '[Unit]' 'Before=network.target corosync.service libvirtd.service' '[Service]' Type=oneshot 'ExecStart=sh -e /root/uplink' \
+                '[Install]' WantedBy=multi-user.target | put "$1" /etc/systemd/system/uplink.service
+        host "$1" systemctl -q enable uplink.service
 }
 
 network_firewalld() {
