@@ -93,9 +93,13 @@ class Machine:
     def n_starts_lost(self, since):
         """Counts the new QEMUs that libvirt before 11.3 has mistaken for the old one and killed; see "Dropped starts" in fenced-gate(8).
         A second kill of ours would look the same to fenced-gate, so none counts unless we have asked for exactly one."""
-        journal = hosts.run('journalctl', '--since', f'@{since:.6f}', '-o', 'cat', '-t', 'fenced-change', '-t', 'fenced-gate').stdout
+        journal = hosts.run('journalctl', '--since', f'@{since:.6f}', '-o', 'cat', '-t', 'fenced-change', '-t', 'fenced-gate',
+                            '-t', 'fence-virt-hook').stdout
         kills = re.findall(f'Asked to (?:kill|signal) domain {hosts.uuid(self.number)}', journal)
-        lost = re.findall(f'Not starting the domain {self.name} yet: .*terminating on signal 15 from pid .*libvirtd', journal)
+        # Before its monitor is up, QEMU says nothing of the signal. After the start, only the hook sees it.
+        attempt = f'Not starting the domain {self.name} yet|Cannot restart domain {hosts.uuid(self.number)}'
+        lost = re.findall(f'(?:{attempt}).*(?:terminating on signal 15 from pid .*libvirtd|process exited while connecting to monitor)|'
+                          f'Domain {self.name}: libvirt has killed its new QEMU', journal)
         return len(lost) if len(kills) == 1 else 0
 
     def hangs(self):
@@ -145,7 +149,8 @@ class Machine:
                 self.lies.append(f'died without a record (last message: {self.records.last_message.get(self.name)})')
                 break
             time.sleep(0.05)
-        while self.restart_is_held() and time.monotonic() < answered + BACK:
+        # The hook repeats a start whose QEMU libvirt has killed by mistake.
+        while (self.restart_is_held() or not (self.pid() or self.hangs())) and time.monotonic() < answered + BACK:
             time.sleep(0.05)
         if self.pid() in (before, None) and not (self.hangs() and self.records.reboots(self.name)[-1:] == ['off-start-failed']):
             self.lies.append(f'does not run again (last message: {self.records.last_message.get(self.name)})')
