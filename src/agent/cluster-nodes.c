@@ -64,7 +64,6 @@ static struct ether_addr mac_of(const Paths *paths, size_t index) {
 static void fill_report(const ClusterMap *map, NodeReport *report) {
         const Paths paths = find_paths(map);
 
-        report->lacks_fencing = map->lacks_fencing;
         for (size_t i = 0; i < map->n; i++) {
                 const ClusterNode *node = &map->nodes[i];
                 bool was_heard = node->has_joined && map->age_sec > 0 && map->age_sec <= NODE_REPORT_AGE_MAX;
@@ -77,6 +76,8 @@ static void fill_report(const ClusterMap *map, NodeReport *report) {
                                         : (ReportedNode){ NODE_SIGN_NONE };
                 COPY_STRING(reported->name, node->name);
         }
+        if (report->n == map->n)
+                report->end = map->lacks_fencing ? REPORT_END_NO_FENCING : REPORT_END_FENCING;
 }
 
 /* NULL on any failure. The caller frees it. */

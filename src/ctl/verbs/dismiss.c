@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl dismiss: discards what the witnesses have seen of a node or a domain. */
+/* fence-virtctl dismiss: discards the objections about a domain, or the remarks on a node. */
 
 #include "basic/names.h"
 #include "setup/site.h"

@@ -151,18 +151,14 @@ static bool is_listed(const QueryResult *list, const char *entry) {
         return false;
 }
 
-/* A member that has left the cluster, and was then deleted, is no reason to stop the device. The agent of 0.9.0 reports only its own node. */
+/* A member that has left the cluster, and was then deleted, is no reason to stop the device. */
 static bool may_be_node(const RequestContext *request, const PolicyDomain *member) {
         const NodeNames names = node_names_for(request->dispatcher->rules.policy, &request->fence.requester);
         const NodeReport *report = request->report;
         const char *node = node_name_of(&names, member);
 
-        if (!report || report->n < 2 || !node || wire_is_uuid(node))
-                return true;
-        for (size_t i = 0; i < report->n; i++)
-                if (strcasecmp(report->nodes[i].name, node) == 0)
-                        return true;
-        return false;
+        return !report || report->end == REPORT_END_NONE || !node || wire_is_uuid(node) ||
+               node_report_has(report, node);
 }
 
 static void collect_unlisted_members(RequestContext *request, const QueryResult *list) {

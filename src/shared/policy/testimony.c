@@ -310,16 +310,15 @@ static const WorkerRecord *find_any_member(const Testimony *t, const NodeNames *
         return NULL;
 }
 
-/* The agent of 0.9.0 reports only its own node. */
 static int append_remarks(const Testimony *t, const Sightings *all, const Cluster *cluster, Sightings *ret) {
         const WorkerRecord *member = find_any_member(t, &cluster->names);
 
-        if (!member || t->report->n < 2 || policy_n_groups(t->policy) == 0)
+        if (!member || t->report->end == REPORT_END_NONE || policy_n_groups(t->policy) == 0)
                 return 0;
         const PolicyDomain domain = domain_of(member);
         const char *first = t->report->nodes[0].name;
         int r = append(t, sighting_new(SIGHTING_REPORT, &domain, first, t->usec), ret);
-        if (r >= 0 && t->report->lacks_fencing)
+        if (r >= 0 && t->report->end == REPORT_END_NO_FENCING)
                 r = append(t, sighting_new(SIGHTING_NO_FENCING, &domain, first, t->usec), ret);
         for (const ReportedNode *node = t->report->nodes; r >= 0 && node < t->report->nodes + t->report->n;
                 node++)

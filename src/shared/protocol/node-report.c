@@ -7,6 +7,10 @@
 
 enum { NAME_AT = 1 + 2 * ETH_ALEN };
 
+static const char *const ends[] = {
+        [REPORT_END_NONE] = "", [REPORT_END_FENCING] = ".", [REPORT_END_NO_FENCING] = "!"
+};
+
 bool mac_equal(const struct ether_addr *a, const struct ether_addr *b) {
         return memcmp(a, b, sizeof(*a)) == 0;
 }
@@ -43,8 +47,7 @@ static bool take_letter(char letter, ReportedNode *node) {
 }
 
 void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SIZE]) {
-        size_t n = (size_t) snprintf(
-                ret, NODE_REPORT_SIZE, "%s", report->lacks_fencing ? NODE_REPORT_NO_FENCING : "");
+        size_t n = 0;
 
         assert(report->n <= NODE_REPORT_NODES_MAX);
         for (const ReportedNode *node = report->nodes; node < report->nodes + report->n; node++) {
@@ -54,6 +57,7 @@ void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SI
                 n += (size_t) snprintf(ret + n, NODE_REPORT_SIZE - n, "%c%02x%02x%02x%02x%02x%02x%s,",
                         letter_of(node), mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], node->name);
         }
+        (void) snprintf(ret + n, NODE_REPORT_SIZE - n, "%s", ends[report->end]);
 }
 
 static bool parse_entry(const char *entry, size_t size, ReportedNode *ret) {
@@ -69,21 +73,22 @@ static bool parse_entry(const char *entry, size_t size, ReportedNode *ret) {
         return true;
 }
 
-static bool is_new(const NodeReport *report, const ReportedNode *node) {
+bool node_report_has(const NodeReport *report, const char *node) {
         for (size_t i = 0; i < report->n; i++)
-                if (strcasecmp(report->nodes[i].name, node->name) == 0)
-                        return false;
-        return true;
+                if (strcasecmp(report->nodes[i].name, node) == 0)
+                        return true;
+        return false;
 }
 
 NodeReport node_report_parse(const char *text) {
-        NodeReport report = { .lacks_fencing = starts_with(text, NODE_REPORT_NO_FENCING) };
+        NodeReport report = {};
         ReportedNode node;
 
         for (const char *end; report.n < NODE_REPORT_NODES_MAX && (end = strchr(text, ',')) &&
                               parse_entry(text, (size_t) (end - text), &node);
                 text = end + 1)
-                if (take_letter(*text, &node) && is_new(&report, &node))
+                if (take_letter(*text, &node) && !node_report_has(&report, node.name))
                         report.nodes[report.n++] = node;
+        report.end = (ReportEnd) find_word(ends, ELEMENTSOF(ends), text, REPORT_END_NONE);
         return report;
 }

@@ -7,14 +7,10 @@
 
 #include <net/ethernet.h>
 
-/* Has the form of an entry, which older hosts skip. */
-#define NODE_REPORT_NO_FENCING "f000000000000-,"
-
 enum {
         NODE_REPORT_NODES_MAX = 32,
         NODE_REPORT_ENTRY_MAX = 1 + 2 * ETH_ALEN + EXTENSION_NODE_MAX + 1, /* bytes */
-        NODE_REPORT_SIZE = NODE_REPORT_NODES_MAX * NODE_REPORT_ENTRY_MAX +
-                           sizeof(NODE_REPORT_NO_FENCING), /* of the text, with its NUL */
+        NODE_REPORT_SIZE = NODE_REPORT_NODES_MAX * NODE_REPORT_ENTRY_MAX + 2, /* with its end mark and NUL */
 };
 
 typedef enum NodeSign {
@@ -32,10 +28,16 @@ typedef struct ReportedNode {
         char name[EXTENSION_NODE_MAX + 1];
 } ReportedNode;
 
+typedef enum ReportEnd {
+        REPORT_END_NONE = 0, /* nodes may be missing: it was cut short, or is from the agent of 0.9.0 */
+        REPORT_END_FENCING,
+        REPORT_END_NO_FENCING, /* the cluster has stonith-enabled=false */
+} ReportEnd;
+
 typedef struct NodeReport {
         size_t n;
         ReportedNode nodes[NODE_REPORT_NODES_MAX];
-        bool lacks_fencing; /* the cluster has stonith-enabled=false */
+        ReportEnd end;
 } NodeReport;
 
 /* True for 1 to EXTENSION_NODE_MAX characters of ASCII, without blanks or commas. */
@@ -45,6 +47,8 @@ void node_report_format(const NodeReport *report, char ret[static NODE_REPORT_SI
 
 /* Ends at the first entry that is incomplete or invalid. Skips an entry with an unknown letter, and the second of a node. */
 NodeReport node_report_parse(const char *text);
+
+[[nodiscard]] bool node_report_has(const NodeReport *report, const char *node);
 
 bool mac_is_zero(const struct ether_addr *mac);
 bool mac_equal(const struct ether_addr *a, const struct ether_addr *b);

@@ -12,7 +12,7 @@
 static const uint8_t seqno[4] = { 1, 2, 3, 0xab };
 
 static NodeReport largest_report(void) {
-        NodeReport report = { NODE_REPORT_NODES_MAX, .lacks_fencing = true };
+        NodeReport report = { NODE_REPORT_NODES_MAX, .end = REPORT_END_NO_FENCING };
 
         for (int i = 0; i < NODE_REPORT_NODES_MAX; i++) {
                 ReportedNode *node = &report.nodes[i];
@@ -49,7 +49,10 @@ Test(node_report, parsing_keeps_what_is_valid_up_to_the_first_fault) {
                 { "", "" },
                 { "s" MAC "a,C" MAC "b,Z" MAC "c,", "s" MAC "a,C" MAC "b,Z" MAC "c," },
                 { "s" MAC "a,C" MAC "node2", "s" MAC "a," }, /* it may be the beginning of node22 */
-                { NODE_REPORT_NO_FENCING "l" MAC "a,", NODE_REPORT_NO_FENCING "l" MAC "a," },
+                { "l" MAC "a,.", "l" MAC "a,." },
+                { "l" MAC "a,!", "l" MAC "a,!" },
+                { "l" MAC "a,l" MAC "b.", "l" MAC "a," },
+                { "l" MAC "a,l" MAC "b c,.", "l" MAC "a," },
                 { "x" MAC "a,C" MAC "b,", "C" MAC "b," }, /* of a later version */
                 { "d" MAC "a,n" MAC "b,s" MAC "c,", "s" MAC "c," }, /* the answers that 0.9.0 reports */
                 { "C" MAC "a,Z" MAC "A,C" MAC "b,", "C" MAC "a,C" MAC "b," },
@@ -90,8 +93,9 @@ Test(node_report, names_and_nodes_have_a_limit) {
         cr_expect_eq(node_report_parse(text).n, 0);
         node_report_format(&largest, text);
         cr_assert_eq(strlen(text), NODE_REPORT_SIZE - 1);
-        (void) snprintf(text + NODE_REPORT_SIZE - 1, NODE_REPORT_ENTRY_MAX, "C" MAC "more,");
+        (void) snprintf(text + NODE_REPORT_SIZE - 2, NODE_REPORT_ENTRY_MAX, "C" MAC "more,.");
         cr_expect_eq(node_report_parse(text).n, NODE_REPORT_NODES_MAX);
+        cr_expect_eq(node_report_parse(text).end, REPORT_END_NONE);
 }
 
 Test(node_report, only_the_first_part_has_no_text) {

@@ -733,10 +733,12 @@ static const char *remarks(void) {
         return text;
 }
 
-static void expect_remarks(const char *report, const char *wanted) {
+static void expect_remarks_after(const char *report, const char *wanted) {
         cr_expect(monitor_passes(report), "%s", report);
         cr_expect_str_eq(remarks(), wanted, "%s: \"%s\"", report, remarks());
 }
+
+#define expect_remarks(nodes, wanted) expect_remarks_after(nodes ".", wanted)
 
 static void see_unadded(void) {
         create("web4", 4);
@@ -775,6 +777,12 @@ Test(sightings, its_remark_ends_with_the_add_or_when_it_leaves_the_cluster) {
         expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 web4;");
         configure(RIGHT " web4=node4\nMembers=web4");
         cr_expect_str_empty(remarks());
+}
+
+Test(sightings, but_not_with_a_report_that_was_cut_short) {
+        see_unadded();
+        expect_remarks_after(ALL "C5254", "unadded node4 web4;");
+        expect_remarks_after(ALL, "unadded node4 web4;");
 }
 
 Test(sightings, nor_does_it_outlast_the_member_that_it_names) {
@@ -830,8 +838,8 @@ Test(sightings, another_cluster_in_the_same_group_ends_no_remark) {
 }
 
 Test(sightings, fencing_is_off_until_a_report_says_otherwise) {
-        expect_remarks(NODE_REPORT_NO_FENCING ALL, "no-fencing node1 ;");
-        expect_remarks(NODE1, "no-fencing node1 ;");
+        expect_remarks_after(ALL "!", "no-fencing node1 ;");
+        expect_remarks_after(ALL, "no-fencing node1 ;");
         expect_remarks("s000000000000node1," ROUTED("node2"), "");
 }
 
