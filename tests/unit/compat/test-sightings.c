@@ -27,3 +27,20 @@ Test(sightings, each_kind_keeps_its_fields) {
         _cleanup_free_ char *text = sightings_format(&all);
         golden_expect_text("node-identities-1", text);
 }
+
+Test(sightings, so_does_each_remark) {
+        _cleanup_(sightings_done) Sightings all = {};
+        SightingsStore store;
+
+        golden_install("node-identities-remarks", "node-identities");
+        sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
+        cr_assert_eq(all.n, 5);
+        cr_expect(all.list[0].kind == SIGHTING_NOT_NODE && all.list[0].life == SIGHTING_KEPT);
+        cr_expect(all.list[1].kind == SIGHTING_UNADDED && streq(all.list[1].other_name, "web5"));
+        cr_expect(all.list[2].kind == SIGHTING_UNADDED && streq(all.list[2].node, "node6"));
+        cr_expect_eq(all.list[3].kind, SIGHTING_FOREIGN);
+        cr_expect_eq(all.list[4].kind, SIGHTING_NO_FENCING);
+
+        _cleanup_free_ char *text = sightings_format(&all);
+        golden_expect_text("node-identities-remarks", text);
+}
