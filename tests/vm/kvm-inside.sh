@@ -38,8 +38,8 @@ is_writing() { # NAME
 
 # DEVICES has the disk FILE, with the first place in the boot order.
 boot_from() { # NAME FILE DEVICES
-        ln -sf "$2" "/run/$1.disk" && dd if=/mnt/pulse of="$2" conv=notrunc,fsync status=none && define "$1" "$card$3" && virsh -q start "$1" &&
-                retry 15 is_writing "$1"
+        ln -sf "$2" "/run/$1.disk" && dd if="${pulse:-/mnt/pulse}" of="$2" conv=notrunc,fsync status=none && define "$1" "$card$3" &&
+                virsh -q start "$1" && retry 15 is_writing "$1"
 }
 
 boot_disk() { # PATH [DRIVER-ATTRIBUTES [ELEMENTS]]
@@ -99,9 +99,10 @@ migrations_up() { # NUMBER
 migrate() { virsh -q migrate --live --unsafe --persistent "$1" qemu+tcp://10.7.0.2/system tcp://10.7.0.2; }
 is_migrating() { virsh domjobinfo "$1" | grep -E '^Memory processed: +[1-9]'; }
 
-# At 1 MiB/s, the pages that the guest keeps changing never fit into a downtime of a millisecond.
-migrate_slowly() { # NAME
-        virsh -q migrate-setmaxdowntime "$1" 1 && virsh -q migrate-setspeed "$1" 1 || return
+# Its guest keeps changing 512 KiB, which at 1 MiB/s never fit into a downtime of a millisecond.
+migrating_up() { # NAME
+        { head -c 509 /mnt/pulse && printf '\010' && tail -c 2 /mnt/pulse; } >/run/pulse && pulse=/run/pulse shared_disk_up "$1" &&
+                virsh -q migrate-setmaxdowntime "$1" 1 && virsh -q migrate-setspeed "$1" 1 || return
         migrate "$1" &>/dev/null &
         retry 40 is_migrating "$1"
 }
