@@ -90,10 +90,11 @@ nfs_guest_up() { # NAME [ELEMENTS-OF-THE-DISK]
 shared_disk_up() { boot_from "$1" $shared_disk "$(boot_disk $shared_disk)"; }
 
 # --- migrations to the host with the number 2 ---
+# A socket cannot be added to a running libvirtd, and the executor would start it again through the others.
 migrations_up() { # NUMBER
         hostname "kvm$1" && ip address add "10.7.0.$1/24" dev "$(basename /sys/class/net/e*)" && ip link set "$(basename /sys/class/net/e*)" up &&
                 truncate -s 1M $images/web{2,3}.img && printf 'auth_tcp = "none"\nhost_uuid = "%s"\n' "$(uuid "$1")" >>/etc/libvirt/libvirtd.conf &&
-                systemctl stop libvirtd.service && systemctl start libvirtd-tcp.socket && virsh -q list
+                systemctl stop libvirtd.service libvirtd{,-ro,-admin}.socket && systemctl start libvirtd{,-ro,-admin,-tcp}.socket && virsh -q list
 }
 
 migrate() { virsh -q migrate --live --unsafe --persistent "$1" qemu+tcp://10.7.0.2/system tcp://10.7.0.2; }
