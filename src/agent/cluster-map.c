@@ -138,13 +138,20 @@ static void take_token(ClusterMap *map, const char *value) {
                 map->age_sec = (unsigned) ((STATISTICS_MSEC + since_msec + map->token_msec + 999) / 1000);
 }
 
-void cluster_map_take_statistics(ClusterMap *map, char *text) {
+void cluster_map_take_statistics(ClusterMap *map, char *text, uint64_t now_msec) {
+        uint64_t stalled_msec = 0;
+
         for (char *line; (line = strsep(&text, "\n"));) {
                 const char *value = split_line(line);
 
                 if (value && streq(line, TOKEN_STATISTIC))
                         take_token(map, value);
+                else if (value && streq(line, STALL_STATISTIC))
+                        stalled_msec = strtoull(value, NULL, 10);
                 else if (value)
                         take_link(map, line, value);
         }
+        /* The first token after a stall may have waited in the socket since before it. */
+        if (now_msec - stalled_msec < map->age_sec * UINT64_C(1000))
+                map->age_sec = 0;
 }

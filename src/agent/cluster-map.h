@@ -31,6 +31,7 @@ ClusterMap cluster_map_parse(char *text);
 void cluster_map_take_cib(ClusterMap *map, const char *xml);
 
 #define TOKEN_STATISTIC "stats.srp.time_since_token_last_received"
+#define STALL_STATISTIC "stats.schedmiss.0.timestamp"
 
-/* For the output of corosync-cmapctl about that key and the links, which must be older than the map. Changes the text. */
-void cluster_map_take_statistics(ClusterMap *map, char *text);
+/* For the output of corosync-cmapctl about those keys and the links, which must be older than the map. Changes the text. now_msec: CLOCK_REALTIME. */
+void cluster_map_take_statistics(ClusterMap *map, char *text, uint64_t now_msec);

@@ -98,9 +98,11 @@ static ClusterMap read_map(uint64_t deadline_usec) {
 
 static void gather(const void *userdata, size_t index, void *result) {
         uint64_t deadline_usec = now_monotonic() + MAP_USEC;
-        _cleanup_free_ char *statistics = output_of((const char *const[]){ "corosync-cmapctl", "-m", "stats",
-                                                            TOKEN_STATISTIC, "stats.knet.node", NULL },
-                deadline_usec);
+        _cleanup_free_ char *statistics =
+                output_of((const char *const[]){ "corosync-cmapctl", "-m", "stats", TOKEN_STATISTIC,
+                                  STALL_STATISTIC, "stats.knet.node", NULL },
+                        deadline_usec);
+        uint64_t now_msec = clock_usec(CLOCK_REALTIME) / USEC_PER_MSEC;
         ClusterMap map = read_map(deadline_usec);
 
         /* Debian's default configuration has one node, called node1. */
@@ -111,7 +113,7 @@ static void gather(const void *userdata, size_t index, void *result) {
                 (const char *const[]){ "cibadmin", "--query", "--xpath", CIB_XPATH, NULL }, deadline_usec);
         if (cib)
                 cluster_map_take_cib(&map, cib);
-        cluster_map_take_statistics(&map, statistics);
+        cluster_map_take_statistics(&map, statistics, now_msec);
         fill_report(&map, result);
 }
 

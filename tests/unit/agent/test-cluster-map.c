@@ -73,7 +73,7 @@ static ClusterMap with_statistics(const char *lines) {
         _cleanup_free_ char *copy = strdup(lines);
         ClusterMap map = cluster_map_parse(text);
 
-        cluster_map_take_statistics(&map, copy);
+        cluster_map_take_statistics(&map, copy, 1000000);
         return map;
 }
 
@@ -82,6 +82,15 @@ Test(cluster_map, the_members_count_as_heard_only_while_the_token_circulates) {
         cr_expect_eq(with_statistics(TOKEN_STATISTIC " (u64) = 8589935157\n").age_sec, 6, "after 99 days");
         cr_expect_eq(with_statistics(TOKEN_STATISTIC " (u64) = 1500\n").age_sec, 0);
         cr_expect_eq(with_statistics("").age_sec, 0);
+}
+
+Test(cluster_map, nor_just_after_corosync_has_stalled) {
+        cr_expect_eq(
+                with_statistics(TOKEN_STATISTIC " (u64) = 0\n" STALL_STATISTIC " (u64) = 998000\n").age_sec,
+                0);
+        cr_expect_eq(
+                with_statistics(TOKEN_STATISTIC " (u64) = 0\n" STALL_STATISTIC " (u64) = 990000\n").age_sec,
+                5);
 }
 
 Test(cluster_map, a_node_has_no_address_on_a_link_that_is_down) {
