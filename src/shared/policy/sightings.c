@@ -241,6 +241,7 @@ void sightings_review_list(Sightings *all, const Policy *policy, const WorkerRec
                         drop(all, i);
                 else if (is_complete && s->kind == SIGHTING_UNADDED && s->other_uuid[0] && !p.other_exists) {
                         s->other_uuid[0] = s->other_name[0] = '\0';
+                        s->usec = now_usec;
                         all->has_changed = true;
                 }
         }

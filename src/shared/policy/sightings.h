@@ -44,7 +44,7 @@ typedef struct Sighting {
         SightingKind kind;
         uint8_t by_names; /* the cluster's fence device has node_names=1 */
         SightingLife life;
-        uint64_t usec;
+        uint64_t usec; /* for SIGHTING_UNADDED: when its other domain was found deleted, or 0 */
         char node[WIRE_TARGET_MAX + 1];
         char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
         char other_name[DOMAIN_NAME_SIZE], other_uuid[DOMAIN_UUID_SIZE];

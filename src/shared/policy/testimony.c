@@ -205,14 +205,14 @@ static Sighting judge_paired(
         if (!paired || (seen && is_paired(t, &cluster.names, seen, node->name)))
                 return (Sighting){};
         const PolicyDomain domain = domain_of(paired);
-        if (seen && may_be_router(&cluster, node, seen))
+        /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
+        bool is_stopped = (!paired->saved || node->sign == NODE_SIGN_SELF) &&
+                          was_stopped_at(&t->stops[paired - t->domains], time_of_life(t, node));
+        if (seen && !is_stopped && may_be_router(&cluster, node, seen))
                 seen = NULL;
         if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired))
                 return with_other(sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec), seen);
-        /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
-        if (paired->saved && node->sign != NODE_SIGN_SELF)
-                return (Sighting){};
-        if (has_mac(paired, &node->mac) || cluster.is_certain)
+        if (is_stopped && (has_mac(paired, &node->mac) || cluster.is_certain))
                 return sighting_of_life(
                         &domain, node->name, &t->stops[paired - t->domains], time_of_life(t, node));
         return (Sighting){};
@@ -279,7 +279,7 @@ static Sighting judge_coverage(const Testimony *t, const Sightings *all, const C
         const WorkerRecord *paired = find_paired(t, &cluster->names, node->name);
         const Sighting *old = find_remark(t, all, node->name);
         const PolicyDomain domain = domain_of(member);
-        Sighting remark = sighting_new(SIGHTING_UNADDED, &domain, node->name, t->usec);
+        Sighting remark = sighting_new(SIGHTING_UNADDED, &domain, node->name, 0);
         bool is_telling = is_requester(t, node) || has_telling_mac(t, cluster, node, paired ?: member);
         const WorkerRecord *d =
                 (is_telling ? find_seen(t, &cluster->names, node) : NULL) ?: find_remembered(t, old, node);
@@ -294,7 +294,9 @@ static Sighting judge_coverage(const Testimony *t, const Sightings *all, const C
         if (paired || !t->by_names || !node_find_target(&cluster->names, node->name, &target, &(Reason){}) ||
                 target.is_member)
                 return (Sighting){};
-        if (d || is_telling || (old && old->kind == SIGHTING_FOREIGN))
+        /* A transient domain is gone at its crash, while corosync still counts its node as heard. */
+        if (d || (is_telling && (!old || old->usec < time_of_life(t, node))) ||
+                (old && old->kind == SIGHTING_FOREIGN))
                 remark.kind = SIGHTING_FOREIGN;
         return remark;
 }

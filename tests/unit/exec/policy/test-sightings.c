@@ -313,8 +313,11 @@ Test(sightings, a_stranger_with_two_cards_may_be_a_router) {
         cr_expect(monitor_passes(NODE1 MEMBER(9, "node2")));
         stop("web2");
         pass(60);
+        cr_expect_not(
+                monitor_passes(NODE1 MEMBER(9, "node2")), "or a clone, which has outlived its original");
+        start("web2");
         cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
-        expect_refused("node2", "web2", "was in the cluster");
+        expect_refused("node2", "web2", "is the domain other");
 }
 
 Test(sightings, its_twin_on_another_network_is_then_no_clone) {
@@ -813,6 +816,15 @@ Test(sightings, a_deleted_domain_is_not_offered) {
         undefine("web4");
         list(true);
         cr_expect_str_eq(remarks(), "unadded node4 ;");
+}
+
+Test(sightings, nor_is_a_transient_one_taken_for_a_physical_node) {
+        see_unadded();
+        undefine("web4");
+        expect_remarks(ALL MEMBER(4, "node4"), "unadded node4 ;");
+        pass(60);
+        expect_remarks(ALL SILENT("node4"), "unadded node4 ;");
+        expect_remarks(ALL MEMBER(4, "node4"), "foreign node4 ;");
 }
 
 Test(sightings, a_physical_node_stays_one_while_it_is_down) {
