@@ -307,7 +307,7 @@ Access: key:web may no longer fence web3.
 
 *--replace*
 	*add*: remove each member whose node the command gives to a new one, in the same step. A member only loses its pair if it is one by label, or if its node goes to
-	another member.
+	another member. The new member inherits _AllowAbsent=_. Stop the old domain first: from then on, a fence of the node stops only the new one.
 
 *--exact*, *--exact-keys*
 	*add*: remove the members, or the keys, that are not named. Other _Sources=_ stay.

@@ -100,7 +100,7 @@ static int resolve_argument(Add *a, size_t i) {
         /* The node may have the name of the member that is replaced. */
         bool is_reversed =
                 r > 0 || (!a->replace && !is_domain_or_member(m, word) && is_domain_or_member(m, node));
-        if (!is_reversed || a->exact)
+        if (!is_reversed || a->exact || strcasecmp(word, node) == 0)
                 return 0;
         return transaction_fail(&m->t,
                 "%s=%s seems to begin with a node, but the order is DOMAIN=NODE. If %s is the domain, name all members and add --exact",
@@ -166,28 +166,38 @@ static int check_argument(Add *a, size_t i) {
         return check_presence(a, word);
 }
 
+/* Hosts that do not have the domain cannot match its name with its UUID, and must get the same file. */
+static Identity identify(const Add *a, const char *word) {
+        return a->exact || backend_kind_has_peers(a->m.settings->backend) ? identity_of_word(word)
+                                                                          : membership_identify(&a->m, word);
+}
+
+static int allow_absent(Add *a, const char *word) {
+        Membership *m = &a->m;
+        _cleanup_free_ char *written = must(strdup(group_file_member(&m->group, identify(a, word))->text));
+
+        if (membership_find_word(m, GROUP_ALLOW_ABSENT, written))
+                return 0;
+        report_change(&m->t, membership_identify(m, word).name ?: word, "may be %s",
+                has_no_other_host(a) ? "absent" : "on another host");
+        return membership_append(m, GROUP_ALLOW_ABSENT, written);
+}
+
 static int add_member(Add *a, const char *word, const char *node) {
         Membership *m = &a->m;
         Identity id = membership_identify(m, word);
         const char *subject = id.name ? id.name : word;
-        /* Hosts that do not have the domain cannot match its name with its UUID, and must get the same file. */
-        bool literal = a->exact || backend_kind_has_peers(m->settings->backend);
-        const ConfWord *member = group_file_member(&m->group, literal ? identity_of_word(word) : id);
+        const ConfWord *member = group_file_member(&m->group, identify(a, word));
         _cleanup_free_ char *written = must(strdup(member ? member->text : word));
 
-        if (!member) {
-                int r = membership_append(m, GROUP_MEMBERS, word);
-                if (r < 0)
-                        return r;
+        int r = member ? 0 : membership_append(m, GROUP_MEMBERS, word);
+        if (r < 0)
+                return r;
+        if (!member)
                 report_change(&m->t, subject, "added to %s", m->group.name);
-        }
-        if (a->allow_absent && !membership_find_word(m, GROUP_ALLOW_ABSENT, written)) {
-                int r = membership_append(m, GROUP_ALLOW_ABSENT, written);
-                if (r < 0)
-                        return r;
-                report_change(
-                        &m->t, subject, "may be %s", has_no_other_host(a) ? "absent" : "on another host");
-        }
+        r = a->allow_absent ? allow_absent(a, word) : 0;
+        if (r < 0)
+                return r;
         const Domain *domain = a->allow_absent ? domains_find(&m->domains, word) : NULL;
         if (domain && virDomainIsActive(domain->handle) == 0)
                 report_warning(&m->t,
@@ -198,7 +208,7 @@ static int add_member(Add *a, const char *word, const char *node) {
                 return 0;
         _cleanup_free_ char *pair = text_format("%s=%s", written, node);
         report_change(&m->t, subject, "node %s", node);
-        int r = membership_forget_node(m, word);
+        r = membership_forget_node(m, word);
         return r < 0 ? r : membership_append(m, GROUP_NODES, pair);
 }
 
@@ -219,7 +229,7 @@ static int drop_unnamed(Add *a) {
 
 /* The domain to which the command gives the node of this one, or NULL. */
 static const char *find_successor(const Add *a, const char *word, const char *node) {
-        Identity id = membership_identify(&a->m, word);
+        Identity id = identify(a, word);
         const char *successor = NULL;
 
         for (size_t i = 0; node && i < a->n; i++) {
@@ -231,21 +241,38 @@ static const char *find_successor(const Add *a, const char *word, const char *no
         return successor;
 }
 
-/* A member whose node goes to another member is probably some other node, so it loses only its pair. So does a member by label. */
+static void warn_if_running(Membership *m, const char *word, const char *node, const char *successor) {
+        const Domain *d = domains_find(&m->domains, word);
+
+        if (d && d != domains_find(&m->domains, successor) && virDomainIsActive(d->handle) > 0)
+                report_warning(&m->t,
+                        "%s is running. If it is still the node %s, shut it down now: a fence of that node no longer stops it.",
+                        d->name, node);
+}
+
+/* A member whose node goes to another member is probably some other node, so it loses only its pair. */
+static int replace_member(Add *a, const char *word) {
+        Membership *m = &a->m;
+        Identity id = identify(a, word);
+        const char *pair = group_file_node(m->old, id),
+                   *successor = find_successor(a, word, pair ?: id.name);
+        const ConfWord *member = membership_find_word(m, GROUP_MEMBERS, word);
+
+        if (!member || !successor || (pair && group_file_member(m->old, identify(a, successor))))
+                return 0;
+        bool may_be_absent = membership_find_word(m, GROUP_ALLOW_ABSENT, word);
+        warn_if_running(m, word, pair ?: id.name, successor);
+        int r = membership_drop(m, member);
+        return r >= 0 && may_be_absent ? allow_absent(a, successor) : r;
+}
+
+/* The pairs that are left are those of members that stay, by name or by label. */
 static int drop_replaced(Add *a) {
         Membership *m = &a->m;
         int r = 0;
 
-        for (size_t i = m->group.words[GROUP_MEMBERS].n; r >= 0 && i-- > 0;) {
-                const ConfWord *member = &m->group.words[GROUP_MEMBERS].list[i];
-                Identity id = membership_identify(m, member->text);
-                const char *node = group_file_node(&m->group, id),
-                           *successor = find_successor(a, member->text, node ?: id.name);
-
-                if (successor &&
-                        !(node && m->old && group_file_member(m->old, membership_identify(m, successor))))
-                        r = membership_drop(m, member);
-        }
+        for (size_t i = 0; r >= 0 && i < m->old->words[GROUP_MEMBERS].n; i++)
+                r = replace_member(a, m->old->words[GROUP_MEMBERS].list[i].text);
         for (size_t i = 0; r >= 0 && i < m->group.words[GROUP_NODES].n;) {
                 _cleanup_free_ char *domain = must(strdup(m->group.words[GROUP_NODES].list[i].text));
                 const char *node = cut_node(domain);
@@ -354,7 +381,7 @@ static int edit_group(Add *a) {
                 r = check_argument(a, i);
         for (size_t i = 0; r >= 0 && i < a->n; i++)
                 r = add_member(a, a->domains[i], a->nodes[i]);
-        if (r >= 0 && a->replace)
+        if (r >= 0 && a->replace && a->m.old)
                 r = drop_replaced(a);
         if (r >= 0 && a->exact)
                 r = drop_unnamed(a);
