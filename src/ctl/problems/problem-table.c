@@ -416,14 +416,15 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_WRONG_NODE] = { "wrong-node", FAIL, "the node {subject} is the domain {domain}, not {taken}",
                 "the running cluster has reported this, so the monitor fails, and so does a fence that would stop the wrong guest. "
                 "To discard an outdated report, type: fence-virtctl dismiss{all_hosts} -- {domain:q}",
-                "if the domains in these commands are guests of that cluster, run them. If the fence device has pcmk_host_map, update it as the last one prints. " RESTART_DEVICE },
+                "if the domains in these commands are guests of the group's own cluster, run them. If they belong to another, such as a test copy, take them out of the group instead. "
+                "If the fence device has pcmk_host_map, update it as the last one prints. " RESTART_DEVICE },
         [PROBLEM_WRONG_NODE_UNKNOWN] = { "wrong-node/unknown", FAIL, "the node {subject} is the domain {domain}, which is not configured with that name" },
         [PROBLEM_NODE_NOT_ADDED] = { "node-not-added", WARN(REQUEST), "the node {subject} cannot be fenced: {domain} is not in group {group}",
                 "the cluster of that group has this node, and its packets come from the domain {domain}. If no monitor follows, " DISMISS("{subject:q}") },
         [PROBLEM_NODE_NOT_ADDED_UNSEEN] = { "node-not-added/unseen", WARN(NONE), "the node {subject} is not in group {group}",
                 "the cluster of that group lists this node, but has not shown whether it is a domain. If no monitor follows, " DISMISS("{subject:q}") },
         [PROBLEM_ANY_ADD_NODE] = { "any/add-node", WARN(NONE),
-                .cure = "if crm_node -n in {domain} prints {node}, and that is the same cluster, run: {command}" },
+                .cure = "if crm_node -n in {domain} prints {node}, and that is the cluster of group {group}, run: {command}" },
         [PROBLEM_ANY_ADD_UNSEEN_NODE] = { "any/add-unseen-node", WARN(NONE),
                 .cure = "nothing, if another fence device serves {node}. If it is a guest, give its domain that node in group {group}, with fence-virtctl add; a wrong pair fences the wrong guest" },
         [PROBLEM_FENCING_DISABLED] = { "fencing-disabled", WARN(REQUEST), "the cluster of group {subject} does not fence",
