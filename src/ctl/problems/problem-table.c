@@ -53,8 +53,9 @@
 #define CHANNELS_OR_SOURCES \
         "if the fence device uses channels, give each member one with fence-virtctl add. Over TCP and multicast a bridge port gives no rights, so the group needs "
 #define DISMISS(node) "\"fence-virtctl dismiss " node "\" on each host discards this report"
-#define ELSEWHERE_CURE \
-        "if no other host runs the guest, check that the node's pair is right; starting the guest here then ends this failure. "
+#define ELSEWHERE_CURE                                                                                                                                                                       \
+        "find out which machine runs the node, and do not start this domain beside it. If that is another domain here, such as a clone, give it the node with fence-virtctl add --replace. " \
+        "If nothing runs the node any more, starting the guest here ends this failure. "
 #define RESTART_DEVICE \
         "If Pacemaker has stopped the device, pcs stonith cleanup on a cluster node starts it again"
 #define CORRECT_HOST_MAP \
@@ -550,11 +551,11 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
                 "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
         [PROBLEM_MEMBER_RUNS_ELSEWHERE] = { "member-runs-elsewhere", FAIL, "{member} cannot be fenced: the stopped domain is an old copy of a guest that runs elsewhere", "{detail}",
-                ELSEWHERE_CURE "Otherwise connect the other host or let it answer the requests, and remove the old copy. This keeps its definition and its disks; on {host}, run: "
+                ELSEWHERE_CURE "If another host does, connect that host or let it answer the requests, and remove the old copy. This keeps its definition and its disks; on {host}, run: "
                 "virsh dumpxml --inactive --security-info --domain {subject:q} >/root/{uuid}.xml && "
                 "virsh undefine --keep-nvram --keep-tpm --managed-save --snapshots-metadata --checkpoints-metadata --domain {subject:q}" },
         [PROBLEM_MEMBER_RUNS_ELSEWHERE_LISTED] = { "member-runs-elsewhere/listed", FAIL,
-                .cure = ELSEWHERE_CURE "Otherwise take the old copy out of the group, but its node cannot be fenced until the other host answers the requests, or is connected and you have added the guest again. Run: fence-virtctl remove{all_hosts} -- {group:q} {word:q}" },
+                .cure = ELSEWHERE_CURE "If another host does, take the old copy out of the group, but its node cannot be fenced until the other host answers the requests, or is connected and you have added the guest again. Run: fence-virtctl remove{all_hosts} -- {group:q} {word:q}" },
         [PROBLEM_MEMBER_UNGATED] = { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "let {detail} rejoin. Or make sure that it is powered off, since " CONFIRMATION_RISK ". Then run: fence-virtctl host {detail:q} confirm-off" },
         [PROBLEM_MEMBER_UNREACHABLE] = { "member-unreachable", FAIL_OR(STOPPED_GUEST),

@@ -208,7 +208,8 @@ static Sighting judge_paired(
         /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
         bool is_stopped = (!paired->saved || node->sign == NODE_SIGN_SELF) &&
                           was_stopped_at(&t->stops[paired - t->domains], time_of_life(t, node));
-        if (seen && !is_stopped && may_be_router(&cluster, node, seen))
+        if (seen && may_be_router(&cluster, node, seen) &&
+                !(is_stopped && count_cards(seen) == count_cards(paired)))
                 seen = NULL;
         if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired))
                 return with_other(sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec), seen);

@@ -313,8 +313,17 @@ Test(sightings, a_stranger_with_two_cards_may_be_a_router) {
         cr_expect(monitor_passes(NODE1 MEMBER(9, "node2")));
         stop("web2");
         pass(60);
-        cr_expect_not(
-                monitor_passes(NODE1 MEMBER(9, "node2")), "or a clone, which has outlived its original");
+        cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
+        expect_refused("node2", "web2", "was in the cluster");
+}
+
+Test(sightings, but_is_a_clone_if_a_stopped_member_has_as_many) {
+        create("other", 9);
+        domains[find("other")].macs[1].ether_addr_octet[0] = 2;
+        domains[find("web2")].macs[1].ether_addr_octet[0] = 4;
+        stop("web2");
+        pass(60);
+        cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
         start("web2");
         cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
         expect_refused("node2", "web2", "is the domain other");
