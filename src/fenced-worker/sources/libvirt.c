@@ -135,6 +135,15 @@ static Lookup look_up(Observer *o, virDomainPtr (*lookup)(virConnectPtr, const c
         return *ret ? LOOKUP_FOUND : lookup_of_error(o, "Cannot look up the domain");
 }
 
+bool observer_finds_renamed(const Observer *o, const char *uuid) {
+        if (o->facts.libvirt.lookup != LOOKUP_NOT_FOUND || wire_is_uuid(o->text))
+                return false;
+        silence_await_hook(o->libvirt, uuid);
+        _cleanup_domain_ virDomainPtr domain =
+                o->libvirt->connection ? virDomainLookupByUUIDString(o->libvirt->connection, uuid) : NULL;
+        return domain && !streq(virDomainGetName(domain), o->text);
+}
+
 static Lookup find_domain(Observer *o) {
         _cleanup_domain_ virDomainPtr namesake = NULL;
         char uuid[VIR_UUID_STRING_BUFLEN] = "";

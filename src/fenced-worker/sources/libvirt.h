@@ -18,3 +18,6 @@ void observer_drop_domain(Observer *o);
 
 /* For virDomainGetState(). */
 Condition condition_of_state(int state, int reason);
+
+/* For a name that libvirt has not found: true if it has this UUID under another. */
+[[nodiscard]] bool observer_finds_renamed(const Observer *o, const char *uuid);

@@ -7,6 +7,7 @@
 #include "gate/start-lock.h"
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
+#include "sources/libvirt.h"
 #include "state/files.h"
 
 #include <stdio.h>
@@ -68,8 +69,11 @@ static void read_last_operation(Observer *o, IntentRecord *ret) {
                 intent_log_peek(o->uuid, ret);
                 return;
         }
-        if (!intent_find_killed(o->libvirt->uri, o->text, ret))
+        IntentRecord last;
+        if (!intent_find_killed(o->libvirt->uri, o->text, &last) ||
+                observer_finds_renamed(o, last.request.uuid))
                 return;
+        *ret = last;
         COPY_STRING(o->name, ret->request.name);
         COPY_STRING(o->uuid, ret->request.uuid);
         memcpy(o->labels, ret->labels, sizeof(o->labels));
