@@ -172,15 +172,16 @@ static Identity identify(const Add *a, const char *word) {
                                                                           : membership_identify(&a->m, word);
 }
 
-static int allow_absent(Add *a, const char *word) {
-        Membership *m = &a->m;
-        _cleanup_free_ char *written = must(strdup(group_file_member(&m->group, identify(a, word))->text));
+/* Whether AllowAbsent= has the member that was this node. A label may stand for it. */
+static bool was_allowed_absent(const Add *a, const char *node) {
+        for (size_t i = 0; node && a->m.old && i < a->m.old->words[GROUP_ALLOW_ABSENT].n; i++) {
+                const char *word = a->m.old->words[GROUP_ALLOW_ABSENT].list[i].text;
+                Identity id = identify(a, word);
 
-        if (membership_find_word(m, GROUP_ALLOW_ABSENT, written))
-                return 0;
-        report_change(&m->t, membership_identify(m, word).name ?: word, "may be %s",
-                has_no_other_host(a) ? "absent" : "on another host");
-        return membership_append(m, GROUP_ALLOW_ABSENT, written);
+                if (policy_word_is_label(word) || strcasecmp(group_file_node(a->m.old, id) ?: id.name ?: "", node) == 0)
+                        return true;
+        }
+        return false;
 }
 
 static int add_member(Add *a, const char *word, const char *node) {
@@ -195,9 +196,14 @@ static int add_member(Add *a, const char *word, const char *node) {
                 return r;
         if (!member)
                 report_change(&m->t, subject, "added to %s", m->group.name);
-        r = a->allow_absent ? allow_absent(a, word) : 0;
-        if (r < 0)
-                return r;
+        if ((a->allow_absent || (a->replace && was_allowed_absent(a, node))) &&
+                !membership_find_word(m, GROUP_ALLOW_ABSENT, written)) {
+                r = membership_append(m, GROUP_ALLOW_ABSENT, written);
+                if (r < 0)
+                        return r;
+                report_change(
+                        &m->t, subject, "may be %s", has_no_other_host(a) ? "absent" : "on another host");
+        }
         const Domain *domain = a->allow_absent ? domains_find(&m->domains, word) : NULL;
         if (domain && virDomainIsActive(domain->handle) == 0)
                 report_warning(&m->t,
@@ -260,10 +266,8 @@ static int replace_member(Add *a, const char *word) {
 
         if (!member || !successor || (pair && group_file_member(m->old, identify(a, successor))))
                 return 0;
-        bool may_be_absent = membership_find_word(m, GROUP_ALLOW_ABSENT, word);
         warn_if_running(m, word, pair ?: id.name, successor);
-        int r = membership_drop(m, member);
-        return r >= 0 && may_be_absent ? allow_absent(a, successor) : r;
+        return membership_drop(m, member);
 }
 
 /* The pairs that are left are those of members that stay, by name or by label. */
@@ -275,11 +279,13 @@ static int drop_replaced(Add *a) {
                 r = replace_member(a, m->old->words[GROUP_MEMBERS].list[i].text);
         for (size_t i = 0; r >= 0 && i < m->group.words[GROUP_NODES].n;) {
                 _cleanup_free_ char *domain = must(strdup(m->group.words[GROUP_NODES].list[i].text));
-                const char *node = cut_node(domain);
+                const char *node = cut_node(domain), *successor = find_successor(a, domain, node);
 
-                r = find_successor(a, domain, node) ? membership_forget_node(m, domain) : 0;
-                if (r > 0)
+                r = successor ? membership_forget_node(m, domain) : 0;
+                if (r > 0) {
                         report_change(&m->t, domain, "is no longer the node %s", node);
+                        warn_if_running(m, domain, node, successor);
+                }
                 i = r > 0 ? 0 : i + 1;
         }
         return r;
