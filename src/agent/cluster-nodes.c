@@ -64,10 +64,13 @@ static struct ether_addr mac_of(const Paths *paths, size_t index) {
 static void fill_report(const ClusterMap *map, NodeReport *report) {
         const Paths paths = find_paths(map);
 
+        report->end = map->lacks_fencing ? REPORT_END_NO_FENCING : REPORT_END_FENCING;
         for (size_t i = 0; i < map->n; i++) {
                 const ClusterNode *node = &map->nodes[i];
                 bool was_heard = node->has_joined && map->age_sec > 0 && map->age_sec <= NODE_REPORT_AGE_MAX;
 
+                if (node->has_joined && !node->name[0]) /* Pacemaker has not answered */
+                        report->end = REPORT_END_NONE;
                 if (!node_report_takes_name(node->name))
                         continue;
                 ReportedNode *reported = &report->nodes[report->n++];
@@ -76,8 +79,6 @@ static void fill_report(const ClusterMap *map, NodeReport *report) {
                                         : (ReportedNode){ NODE_SIGN_NONE };
                 COPY_STRING(reported->name, node->name);
         }
-        if (report->n == map->n)
-                report->end = map->lacks_fencing ? REPORT_END_NO_FENCING : REPORT_END_FENCING;
 }
 
 /* NULL on any failure. The caller frees it. */
