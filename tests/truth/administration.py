@@ -43,6 +43,7 @@ class Site:
         self.observer = Observer(self.hosts, [])
         self.oracle = Oracle(self.observer)
         self.observer.start()
+        self.last_action = None
         for _ in range(NODES_MIN):
             self.join(self.spares.pop(0))
         self.control('add', 'web', *(f'{node.domain.name}={node.name}' for node in self.cluster), '--key=web')
@@ -76,7 +77,10 @@ class Site:
         node.domain.stop()
 
     def take_any(self):
+        """A stop does not cancel the start of a reboot, which may follow the reply."""
         node = self.rng.choice(self.cluster)
+        if self.last_action == 'reboot':
+            self.start_all([node])
         self.stop(node)
         return node
 
@@ -108,7 +112,8 @@ class Site:
         return asker.ask(host, 'monitor')
 
     def action(self):
-        return self.rng.choice(('off', 'reboot'))
+        self.last_action = self.rng.choice(('off', 'reboot'))
+        return self.last_action
 
     def fail_and_fence(self, node=None, is_forgotten=False, has_stale_member=False):
         """is_forgotten: the hosts do not know which domain the node is. has_stale_member: the group has one that is no node."""
