@@ -390,7 +390,7 @@ While a witness contradicts the configuration, _off_, _reboot_, _on_ and _status
 :  web2 runs here or on a connected host, or is undefined
 
 A frame counts from two seconds after the stop. A member of corosync counts only later: after about 11 seconds with a token timeout of 3 seconds, and
-after a minute with 30. If a guest is paused while another node crashes, a monitor in its first two seconds after the pause can still count that node as heard.
+after a minute with 30. If a guest is paused while another node crashes, a monitor in its first two seconds after the pause can still count that node as heard. Its fence is then refused until you start it, or dismiss the objection.
 
 A witness's objection outlasts the failure of the node and a reboot of the host, and connected hosts share it. An objection only makes requests fail, and never changes _Nodes=_.
 The host accepts an agent's report only about domains that this agent may fence. If an objection is wrong, discard it with *fence-virtctl dismiss*.
@@ -403,7 +403,8 @@ If no witness objects, a fence proceeds, so the witnesses do not replace a real 
 - a node that was already down or cut off at each monitor, or that is not in the node list, such as a Pacemaker Remote node;
 - which domain another node is, if that is behind a router or proxy ARP, or has a MAC address that libvirt does not know, as that of a bridge inside the
   guest, or of a ninth interface. The agent still reports that the node is alive;
-- a clone with several interfaces that is no member, while its original runs, since it may be a router. The status warns if both have as many;
+- a clone with several interfaces that is no member, while its original runs, since it may be a router. The status warns if both have as many. Once the original
+  has stopped, such a domain counts as the node, even if it is a router in front of a copy; dismiss the objection then;
 - with corosync 2, or the agent of 0.9.0: any node but the one that runs the monitor;
 - with our agent: a copy or clone that has not joined the cluster, or a copy of a domain that has a managed save image;
 - a copy that runs while the old domain runs too;

@@ -417,7 +417,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_WRONG_NODE] = { "wrong-node", FAIL, "the node {subject} is the domain {domain}, not {taken}",
                 "the running cluster has reported this, so the monitor fails, and so does a fence that would stop the wrong guest. "
                 "To discard an outdated report, type: fence-virtctl dismiss{all_hosts} -- {domain:q}",
-                "if the domains in these commands are guests of the group's own cluster, run them. If they belong to another, such as a test copy, take them out of the group instead. "
+                "if the domains in these commands are guests of the group's own cluster, run them. If they belong to another, such as a test copy, take them out of the group instead, or remove their label, and dismiss each. "
                 "If the fence device has pcmk_host_map, update it as the last one prints. " RESTART_DEVICE },
         [PROBLEM_WRONG_NODE_UNKNOWN] = { "wrong-node/unknown", FAIL, "the node {subject} is the domain {domain}, which is not configured with that name" },
         [PROBLEM_NODE_NOT_ADDED] = { "node-not-added", WARN(REQUEST), "the node {subject} cannot be fenced: {domain} is not in group {group}",

@@ -119,7 +119,8 @@ Objection request_find_objection(
                 witnesses_take_lookup(
                         dispatcher, &(WitnessedLookup){ &domain, result->lookups, result->n_asked,
                                             result->records, result->n_records }),
-                request->node.is_from_guest };
+                request->node.is_from_guest, dispatcher->rules.policy,
+                request->node.is_target ? &request->fence.requester : NULL };
         const Sighting *s = sightings_object(&dispatcher->sightings, &target, clock_usec(CLOCK_REALTIME));
         Reason reason;
 

@@ -337,9 +337,19 @@ static bool forbids(const Sighting *s, const SightingTarget *target, uint64_t no
         return target->node[0] && !has_node(s, target->node);
 }
 
+/* The node has been given to the target since. Only with node names is a name unique among the domains that a requester may fence. */
+static bool shows_other_domain(const Sighting *s, const SightingTarget *target, uint64_t now_usec) {
+        return target->requester && s->kind == SIGHTING_IS_NODE && s->by_names &&
+               has_node(s, target->node) && sighting_contradicts(s, target->policy, now_usec) &&
+               requester_may_fence(target->policy, target->requester, SIGHTING_DOMAIN(s));
+}
+
 const Sighting *sightings_object(const Sightings *all, const SightingTarget *target, uint64_t now_usec) {
         for (size_t i = 0; i < all->n; i++)
                 if (forbids(&all->list[i], target, now_usec))
+                        return &all->list[i];
+        for (size_t i = 0; i < all->n; i++)
+                if (shows_other_domain(&all->list[i], target, now_usec))
                         return &all->list[i];
         return NULL;
 }

@@ -130,6 +130,8 @@ typedef struct SightingTarget {
         const char *node; /* that the requester means, or "" */
         DomainStop stop;
         bool is_from_guest; /* without a node, it means the one that the configuration takes the domain for */
+        const Policy *policy;
+        const Requester *requester; /* if it asks by node names; otherwise NULL */
 } SightingTarget;
 
 /* The sighting that forbids a request for this target, or NULL. It is valid until the table changes. */

@@ -206,17 +206,16 @@ static Sighting judge_paired(
                 return (Sighting){};
         const PolicyDomain domain = domain_of(paired);
         /* If the guests were saved together, the first to resume has no idea how long it has heard nothing. */
-        bool is_stopped = (!paired->saved || node->sign == NODE_SIGN_SELF) &&
-                          was_stopped_at(&t->stops[paired - t->domains], time_of_life(t, node));
+        const Sighting elsewhere = paired->saved && node->sign != NODE_SIGN_SELF
+                                           ? (Sighting){}
+                                           : sighting_of_life(&domain, node->name,
+                                                     &t->stops[paired - t->domains], time_of_life(t, node));
         if (seen && may_be_router(&cluster, node, seen) &&
-                !(is_stopped && count_cards(seen) == count_cards(paired)))
+                (elsewhere.kind == SIGHTING_NONE || count_cards(seen) != count_cards(paired)))
                 seen = NULL;
         if (seen && cluster.is_certain && is_other_domain(t, node, seen, paired))
                 return with_other(sighting_new(SIGHTING_NOT_NODE, &domain, node->name, t->usec), seen);
-        if (is_stopped && (has_mac(paired, &node->mac) || cluster.is_certain))
-                return sighting_of_life(
-                        &domain, node->name, &t->stops[paired - t->domains], time_of_life(t, node));
-        return (Sighting){};
+        return has_mac(paired, &node->mac) || cluster.is_certain ? elsewhere : (Sighting){};
 }
 
 static int append(const Testimony *t, Sighting s, Sightings *all) {

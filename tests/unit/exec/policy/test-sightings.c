@@ -152,7 +152,8 @@ static void restart_executor(void) {
 /* To a request for the node that leads to the domain; "" if there is none. */
 static const char *objection(const char *node, const char *name) {
         static char text[SIGHTING_TEXT_SIZE];
-        const SightingTarget target = { domain_of(name), node, stops[find(name)] };
+        const SightingTarget target = { domain_of(name), node, stops[find(name)], .policy = policy,
+                by_names ? &requester : NULL };
         const Sighting *s = sightings_object(&sightings, &target, now);
 
         if (!s)
@@ -327,6 +328,17 @@ Test(sightings, but_is_a_clone_if_a_stopped_member_has_as_many) {
         start("web2");
         cr_expect_not(monitor_passes(NODE1 MEMBER(9, "node2")));
         expect_refused("node2", "web2", "is the domain other");
+}
+
+Test(sightings, a_node_is_not_given_to_another_member_while_its_domain_runs) {
+        create("web4", 4);
+        stop("web4");
+        cr_expect(monitor_passes(ALL));
+        configure(WEB "Members=web4\nNodes=web1=node1 web4=node2 web3=node3");
+        expect_refused("node2", "web4", "the domain web2 is the node node2");
+        stop("web2");
+        list(true);
+        expect_allowed("node2", "web4");
 }
 
 Test(sightings, its_twin_on_another_network_is_then_no_clone) {
