@@ -241,7 +241,8 @@ void send_fence(GuestCluster *c) {
 
         if (!s->powered)
                 return;
-        const SightingTarget target = { domain_of(m->paired), m->name, look_up(c, s, m->paired) };
+        const SightingTarget target = { domain_of(m->paired), m->name, look_up(c, s, m->paired),
+                .policy = c->policy, c->by_names ? &(Requester){ .key = "web" } : NULL };
         bool is_refused = sightings_object(&s->sightings, &target, cluster_now(c)) || peer_objects(c, s, m);
         cluster_trace(c, s, is_refused ? "refuses to fence" : "fences", m->name);
         check_node_fence(c, s, m, is_refused);
