@@ -5,6 +5,7 @@ runbook.md say. Prints PASS or FAIL for each step."""
 import itertools
 import os
 import random
+import re
 import signal
 import sys
 import time
@@ -97,11 +98,15 @@ class Site:
     def process_of(self, node):
         return next((process for process in self.oracle.running() if process.guest == node.name), None)
 
+    def try_start(self, node):
+        """A rebooted guest may still be on its way. libvirt 9.0 may kill a new QEMU while it cleans up after the last one."""
+        if not self.process_of(node):
+            node.domain.host.virsh('start', node.domain.uuid)
+        return node.domain.host.virsh('domstate', node.domain.uuid)[1] == 'running' and self.process_of(node)
+
     def start_all(self, nodes):
-        """A rebooted guest may still be on its way."""
         for node in nodes:
-            await_that(f'{node.name} starts', lambda node=node: self.process_of(node) or node.domain.host.virsh('start', node.domain.uuid)[0] == 0)
-            await_that(f'{node.name} runs', lambda node=node: node.domain.host.virsh('domstate', node.domain.uuid)[1] == 'running')
+            await_that(f'{node.name} runs', lambda node=node: self.try_start(node))
             node.boot(self.process_of(node), corosync_conf(self.cluster))
 
     def monitor(self, asker, host, nodes):
@@ -109,7 +114,9 @@ class Site:
         await_that('the nodes hear each other', lambda: asker.hears(nodes))
         time.sleep(STATISTICS)
         await_that('the token circulates', lambda: asker.hears(nodes))
-        return asker.ask(host, 'monitor')
+        result = asker.ask(host, 'monitor', parameters=['debug=1'])
+        print(*re.findall('Reporting the nodes.*', result[1]) or [f'No report: {result[1]}'], file=sys.stderr)
+        return result
 
     def action(self):
         self.last_action = self.rng.choice(('off', 'reboot'))

@@ -117,10 +117,10 @@ class Node:
         return all(f'members.{node.number}.status (str) = joined' in members for node in nodes) and \
             since and int(since[1]) % 2 ** 32 < TOKEN_MSEC / 3
 
-    def ask(self, host, action, target=None):
+    def ask(self, host, action, target=None, parameters=()):
         """Calls the agent as Pacemaker does."""
-        parameters = 'node_names=1', f'ipaddr=10.99.0.{host.name[1:]}', f'key_file={SCRATCH}/key', f'timeout={TIMEOUT}', f'action={action}'
-        return self.run(AGENT, text='\n'.join([*parameters, *([f'nodename={target.name}'] if target else []), '']))
+        lines = 'node_names=1', f'ipaddr=10.99.0.{host.name[1:]}', f'key_file={SCRATCH}/key', f'timeout={TIMEOUT}', f'action={action}'
+        return self.run(AGENT, text='\n'.join([*lines, *parameters, *([f'nodename={target.name}'] if target else []), '']))
 
 
 def corosync_conf(nodes):
