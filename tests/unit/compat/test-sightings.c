@@ -8,12 +8,18 @@
 
 TestSuite(sightings, .init = set_up_exec_state, .fini = scratch_tear_down);
 
-Test(sightings, each_kind_keeps_its_fields) {
-        _cleanup_(sightings_done) Sightings all = {};
+static Sightings load(const char *vector) {
+        Sightings all = {};
         SightingsStore store;
 
-        golden_install("node-identities-1", "node-identities");
+        golden_install(vector, "node-identities");
         sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
+        return all;
+}
+
+Test(sightings, each_kind_keeps_its_fields) {
+        _cleanup_(sightings_done) Sightings all = load("node-identities-1");
+
         cr_assert_eq(all.n, 4);
         const Sighting *is = &all.list[0], *is_not = &all.list[1], *elsewhere = &all.list[2];
         cr_expect(is->kind == SIGHTING_IS_NODE && is->by_names && is->life == SIGHTING_UNCONFIRMED);
@@ -29,11 +35,8 @@ Test(sightings, each_kind_keeps_its_fields) {
 }
 
 Test(sightings, so_does_each_remark) {
-        _cleanup_(sightings_done) Sightings all = {};
-        SightingsStore store;
+        _cleanup_(sightings_done) Sightings all = load("node-identities-remarks");
 
-        golden_install("node-identities-remarks", "node-identities");
-        sightings_store_open(&store, NULL, DIR_EXEC_STATE, &all);
         cr_assert_eq(all.n, 5);
         cr_expect(all.list[0].kind == SIGHTING_NOT_NODE && all.list[0].life == SIGHTING_KEPT);
         cr_expect(all.list[1].kind == SIGHTING_UNADDED && streq(all.list[1].other_name, "web5"));
