@@ -321,13 +321,13 @@ also holds for a guest that has crashed, or was stopped with *virsh*. Other loca
 :< *Evidence after the exit of QEMU*
 :< *While the path is down*
 |  NBD, iSCSI, Ceph or another _type='network'_
-:  no closed connection to the server has data left
+:  the guest's connections are closed, and have no data left
 :  succeeds; the host aborts such connections
 |  the guest's own boot image on NFS 4
 :  none; QEMU's lock outlasts its writes
 :  succeeds, but see below
-|  any other image on NFS, SMB or CephFS
-:  the client has completed the writes to the file, and the server answers
+|  any other image, or a shared folder, on NFS, SMB or CephFS
+:  the client has completed the writes, and the server answers
 :  waits
 |  block device
 :  it has no dirty pages
@@ -336,7 +336,7 @@ also holds for a guest that has crashed, or was stopped with *virsh*. Other loca
 :  none; the exit waits for its writes
 :  waits if a write is pending
 |  the last two with _io='io\_uring'_, or with _io='native'_ and asynchronous teardown
-:  the storage answers, and has no write in flight
+:  the storage answers, and has no request of the guest in flight
 :  waits
 
 A fence that waits has killed the guest. The request fails at its deadline, and the reason names the disk. _status_ fails too, and _on_ does not
@@ -352,11 +352,24 @@ hold for _cache='none'_ or _directsync_ with _io='threads'_, which is the defaul
 the client sends the write again without it. Such a fence waits, so use _io='native'_ with those cache modes. Do not copy a backup over the image while
 the old host is cut off, since *cp* ignores the lock.
 
-An NBD or iSCSI server that is reachable, but has stopped, may hold a write. The fence then waits until it serves a new connection. So let
-the server accept more clients than use it, as with *qemu-nbd --shared=0*.
+A server of a network disk that is reachable, but has stalled, may hold a write. The fence then waits until the server serves a new connection, and
+the reason says that it needs a restart. A server that has no room for another client looks the same. If the host has aborted a connection while the path
+was down, it has the server drop that connection when the path returns. If that takes more than an hour, or the host boots meanwhile, a server for one
+client stays occupied until you restart it. That is the default of *qemu-nbd*.
 
-With io_uring, the host cannot tell the fenced guest's requests from those of its other guests. If one of them writes to the same device
-without any pause, the fence waits for a pause.
+Other guests and programs do not delay a fence, and their open connections are never aborted. The host tells a guest's connections by its cgroup, and its
+requests by QEMU's lock. Where it cannot, the fence waits for more:
+
+- Any connection to the server's port counts if the guest has no cgroup of its own, uses nbdkit, or has gained a vCPU or I/O thread since its start. So it does
+  for a stopped guest on a host without the hook. While the path is down, the fence then waits for the pending writes of other guests.
+- A connection of another program counts for up to a minute if that program has closed it, and the disk's server has not.
+- For CephFS, all connections of the kernel to the ports 5000 to 32767 count, which includes those of DRBD. The OSDs must have such ports.
+- For a shared folder, the dirty pages of its whole file system count, and those of each file server that is mounted below the folder.
+- With io_uring or asynchronous teardown, the fence waits for a pause in all writes to a device if QEMU has no mount namespace, or if another host or a
+  program has the same image locked.
+
+Once a server has acknowledged a write, it is trusted not to execute that after a later one. The OSDs of Ceph and the bricks of GlusterFS are not
+asked whether they have stalled.
 
 A QEMU can also hang in the kernel for another reason, and a fence waits for it. If libvirt no longer lists that process, the host
 cannot tell which domain it belongs to. Until the process has exited, the host therefore confirms no domain as absent, and fences

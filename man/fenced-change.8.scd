@@ -68,7 +68,8 @@ fenced-change sends SIGKILL itself. As in a power cut, unflushed writes may be l
 to store their bitmaps. If that takes longer, the next backup cannot be incremental.
 
 The helpers that libvirt starts to write for a guest can outlive QEMU: virtiofsd, nbdkit, swtpm and qemu-pr-helper. fenced-change kills them too, and the
-guest counts as off only once they have exited. A fence neither ends nor waits for a daemon that libvirt has not started, such as the server of a vhost-user disk.
+guest counts as off only once they have exited. If the guest has a device of the host, the same holds for QEMU's process for asynchronous teardown.
+A fence neither ends nor waits for a daemon that libvirt has not started, such as the server of a vhost-user disk.
 
 A process in uninterruptible sleep survives SIGKILL until it wakes up, and the fence waits for that. For an image on a file server, see "Pending writes" in *fence-virt*(7).
 
@@ -81,8 +82,9 @@ After the exit of QEMU, fenced-change observes each of the guest's disks until i
 for every domain of the host that stops, and writes no data of its own to a disk. For a network disk, you may notice two things:
 
 - fenced-change connects to the disk's server, to see whether the server works. It sends no data, which the server may log as a failed negotiation.
-- It aborts a TCP connection that no process has open, if that still has data for the server and gets no answer. Each abort is logged. On a kernel without
-  _CONFIG_INET_DIAG_DESTROY_, the fence instead waits for about two minutes, until the kernel gives the connection up.
+- It aborts a TCP connection that gets no answer, if that is the guest's, or is closed and may have been the guest's.
+  It logs that if the connection still had data. It then connects from the same port
+  until the server answers, so that the server drops the old connection. On a kernel without _CONFIG_INET_DIAG_DESTROY_, the fence instead waits for about two minutes, until the kernel gives the connection up.
 
 If a storage is gone for good, the host waits for its disks until the next boot. To give them up, run
 *rm /run/fence-virt-helpers/*_UUID_*/disk.\** with the domain's UUID.

@@ -5,6 +5,8 @@
 #include "basic/file-io.h"
 #include "basic/wait.h"
 #include "disks/mounts.h"
+#include "locks.h"
+#include "writes/connections.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -14,11 +16,13 @@
 
 /* The kernel has no event for an idle device, and the pauses between another guest's writes are short. */
 #define SAMPLE_USEC   100
-#define SAMPLING_USEC (100 * USEC_PER_MSEC)
+#define SAMPLING_USEC (10 * USEC_PER_MSEC)
 
 enum {
         SECTOR_SIZE_MAX = 4096,
-        QEMU_WRITE_LOCK_BYTE = 101, /* QEMU locks it in each image that it may write */
+        /* Ceph's begin at 6800 by default. NFS, SMB, iSCSI and NVMe have lower ones, and the clients of this host higher ones. */
+        OSD_PORT_MIN = 5000,
+        OSD_PORT_MAX = 32767,
 };
 
 /* The counter is the last number in the file. Returns like a barrier. */
@@ -48,10 +52,8 @@ static int await_no_write_in_flight(dev_t device) {
 
 /* Block devices */
 
-/* Such a device has failed its requests, or has been removed. DRBD refuses an open once it is secondary, which takes the last close. */
-static bool is_gone(int error) {
-        return error == -ENOENT || error == -ENXIO || error == -ENODEV || error == -ENOMEDIUM ||
-               error == -EMEDIUMTYPE;
+static bool is_our_shortage(int error) {
+        return error == -ENOMEM || error == -EMFILE || error == -ENFILE;
 }
 
 /* By the kernel's name, unless the device has no node of that name. udev may have removed the recorded one, or given it to another device. */
@@ -67,12 +69,13 @@ static int open_device(const RecordedDisk *disk, int flags) {
         return fd == -ENOENT ? open_readonly(AT_FDCWD, disk->place, flags) : fd;
 }
 
-/* Unlike fsync(), this does not need the device if no page is dirty. The kernel does not try a page again whose write has failed. */
+/* Unlike fsync(), this does not need the device if no page is dirty. The kernel does not try a page again whose write has failed.
+ * A device that refuses to be opened has lost its paths or its role, or has been removed. */
 int barrier_writeback(const RecordedDisk *disk) {
         _cleanup_close_ int fd = open_device(disk, 0);
 
         if (fd < 0)
-                return is_gone(fd) ? await_no_write_in_flight(disk->device) : fd;
+                return is_our_shortage(fd) ? fd : await_no_write_in_flight(disk->device);
         return sync_file_range(fd, 0, 0,
                        SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER) < 0
                        ? -errno
@@ -87,7 +90,7 @@ int barrier_device_idle(const RecordedDisk *disk) {
         int r = barrier_writeback(disk);
 
         if (fd < 0)
-                return is_gone(fd) ? r : fd;
+                return is_our_shortage(fd) ? fd : r;
         for (int pass = 0; r > 0 && pass < 2; pass++) {
                 (void) !pread(fd, sector, sizeof(sector), 0);
                 r = await_no_write_in_flight(disk->device);
@@ -130,13 +133,11 @@ static int open_file(const RecordedDisk *disk) {
         return fd;
 }
 
-/* A request keeps QEMU's open file, and that keeps its lock. Other guests of a shareable disk have the same lock. */
 int barrier_file_idle(const RecordedDisk *disk) {
-        struct flock lock = { .l_type = F_WRLCK, .l_start = QEMU_WRITE_LOCK_BYTE, .l_len = 1 };
         _cleanup_close_ int fd = open_file(disk);
         char path[64];
 
-        if (fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) >= 0 && lock.l_type == F_UNLCK)
+        if (fd >= 0 && locks_left_file(disk, fd))
                 return 1;
         if (fd >= 0 && fsync(fd) < 0)
                 return -errno;
@@ -182,8 +183,32 @@ static bool is_released(const Mounts *mounts, dev_t device) {
                        count_file_systems(mounts, "cifs") + count_file_systems(mounts, "smb3");
 }
 
-/* The clients of NFS, SMB and Ceph let a buffered read wait for all direct writes to the file. Past its end, the read transfers nothing. A write
- * that a soft mount has given up may still be in the connection, so the server must answer over that, too. */
+/* SIGKILL cancels a synchronous request of Ceph's client, but not the bytes that it has given to TCP. */
+static int await_osd_connections(const RecordedDisk *disk) {
+        _cleanup_(connection_watch_done) ConnectionWatch watch = { .owner = OWNER_KERNEL,
+                .first_port = OSD_PORT_MIN,
+                .last_port = OSD_PORT_MAX,
+                .is_referred = true };
+        uint64_t pause_usec = SAMPLE_USEC;
+        int r;
+
+        COPY_STRING(watch.disk, disk->place);
+        while ((r = connections_check(&watch)) >= CONNECTIONS_SENDING) {
+                sleep_usec(pause_usec);
+                pause_usec = min_usec(2 * pause_usec, 10 * SAMPLING_USEC);
+        }
+        return r < 0 ? r : 1;
+}
+
+/* The clients of NFS, SMB and Ceph let a buffered read wait for the file's asynchronous direct writes, and the first two also for the others.
+ * Past its end, the read transfers nothing. */
+static int sync_file_or_folder(int fd) {
+        if (pread(fd, &(char){ 0 }, 1, INT64_MAX - 1) >= 0)
+                return fsync(fd);
+        return errno == EISDIR ? syncfs(fd) : -1;
+}
+
+/* A write that a soft mount has given up may still be in the connection, so the server must answer over that, too. */
 int barrier_file_synced(const RecordedDisk *disk) {
         _cleanup_(mounts_done) Mounts mounts = {};
         int r = mounts_read("", &mounts);
@@ -194,9 +219,11 @@ int barrier_file_synced(const RecordedDisk *disk) {
         if (!mount)
                 return is_released(&mounts, disk->device);
         _cleanup_close_ int fd = open_file(disk);
-        if (fd >= 0 && (pread(fd, &(char){ 0 }, 1, INT64_MAX - 1) < 0 || fsync(fd) < 0) && errno != ESTALE)
+        if (fd >= 0 && sync_file_or_folder(fd) < 0 && errno != ESTALE)
                 return -errno;
         if (fd < 0 && fd != -ENOENT && fd != -ESTALE && fd != -EACCES)
                 return fd;
-        return statfs(mount->point, &(struct statfs){}) < 0 && errno != ESTALE ? -errno : 1;
+        if (statfs(mount->point, &(struct statfs){}) < 0 && errno != ESTALE)
+                return -errno;
+        return streq(mount->type, "ceph") ? await_osd_connections(disk) : 1;
 }

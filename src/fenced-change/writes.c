@@ -7,6 +7,7 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/wait.h"
+#include "locks.h"
 #include "qemu/change.h"
 #include "qemu/helper-record.h"
 #include "servers.h"
@@ -23,21 +24,35 @@
 #define PAUSE_MIN_USEC 250
 #define PAUSE_MAX_USEC (100 * USEC_PER_MSEC)
 
+enum { IDLE_ATTEMPTS = 10 }; /* between two pauses, if only an idle moment is evidence */
+
+static int observe_device(const QemuDomain *qemu, const RecordedDisk *disk) {
+        const InstanceIds guest = disk_record_get_ids(qemu, disk->key.qemu_pid);
+        int r = 0;
+
+        /* The commands of a SCSI generic device keep no open file. */
+        if (guest.private_dev != 0 && !streq(disk->target, HOSTDEV_TARGET))
+                return barrier_device_idle(disk) ?: locks_left_device(disk, &guest);
+        for (int i = 0; r == 0 && i < IDLE_ATTEMPTS; i++)
+                r = barrier_device_idle(disk);
+        return r;
+}
+
 /* Returns 1 once the writes have ended, 0 if it should be called again, or a negative errno. */
-static int observe(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
+static int observe(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end, ConnectionWatch *watch) {
         switch (end) {
         case WRITE_END_WRITEBACK:
                 return disk->device != 0 ? barrier_writeback(disk)
                                          : barrier_for_each_device(disk, barrier_writeback);
         case WRITE_END_DEVICE_IDLE:
-                return disk->device != 0 ? barrier_device_idle(disk)
+                return disk->device != 0 ? observe_device(qemu, disk)
                                          : barrier_for_each_device(disk, barrier_device_idle);
         case WRITE_END_FILE_IDLE:
                 return barrier_file_idle(disk);
         case WRITE_END_FILE_SYNCED:
                 return barrier_file_synced(disk);
         case WRITE_END_CONNECTIONS:
-                return server_end_connections(qemu, disk);
+                return server_end_connections(qemu, disk, watch);
         default:
                 assert(end == WRITE_END_SERVER_ANSWERS);
                 return server_has_recovered(disk);
@@ -49,12 +64,13 @@ static uint64_t pause_after(uint64_t began_usec) {
         return min_usec(PAUSE_MIN_USEC + (now_monotonic() - began_usec) / 8, PAUSE_MAX_USEC);
 }
 
-static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end) {
+static void observe_until_end(
+        const QemuDomain *qemu, const RecordedDisk *disk, WriteEnd end, ConnectionWatch *watch) {
         uint64_t began_usec = now_monotonic();
         int r, logged = 0;
 
         /* An administrator may remove the entry of storage that is gone for good. */
-        while ((r = observe(qemu, disk, end)) <= 0 && disk_record_has(qemu, disk->key)) {
+        while ((r = observe(qemu, disk, end, watch)) <= 0 && disk_record_has(qemu, disk->key)) {
                 if (r < 0 && r != TAKE(logged, r))
                         log_warning_errno(r,
                                 "Cannot tell whether the writes of domain %s to its disk %s (%s) have ended, trying again: %m",
@@ -62,6 +78,7 @@ static void observe_until_end(const QemuDomain *qemu, const RecordedDisk *disk, 
                 sleep_usec(pause_after(began_usec));
         }
         disk_record_remove(qemu, disk->key);
+        disk_record_prune(qemu);
 }
 
 /* Does nothing if another child has the disk. */
@@ -74,7 +91,11 @@ static int start_observer(const QemuDomain *qemu, const RecordedDisk *disk, Writ
                 return fd < 0 ? fd : errno == EAGAIN ? 0 : -errno;
         pid_t pid = child_fork(fd);
         if (pid == 0) {
-                observe_until_end(qemu, disk, end);
+                ConnectionWatch watch = {};
+
+                observe_until_end(qemu, disk, end, &watch);
+                safe_close(fd);
+                server_reset_aborted(&watch);
                 _exit(EXIT_SUCCESS);
         }
         return pid < 0 ? pid : 0;
@@ -144,7 +165,7 @@ ChangeReply writes_await(const QemuDomain *qemu, DiskSearchScope scope, uint64_t
                 pass = (Pass){};
                 r = disk_record_each(qemu, visit_disk, &pass);
                 if (r >= 0 && !pass.is_pending) {
-                        helper_record_prune(qemu);
+                        disk_record_prune(qemu);
                         return (ChangeReply){};
                 }
         } while (wait_interval(pause_after(began_usec), deadline_usec));

@@ -11,7 +11,6 @@
 #include "hook.h"
 #include "ipc/change-protocol.h"
 #include "qemu/domain-files.h"
-#include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "qemu/hook-state.h"
 #include "qemu/relabel.h"
@@ -157,7 +156,7 @@ static void update_helpers(const char *name, const char *uuid, const HookPhase *
         const QemuDomain qemu = qemu_domain(name, uuid);
 
         if (phase->units & UNITS_STOP)
-                helper_record_prune(&qemu);
+                disk_record_prune(&qemu);
         if (!streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
                 return;
         int r = helper_search(&qemu, true);

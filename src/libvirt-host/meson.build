@@ -34,7 +34,8 @@ storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_libr
         'storage/storage.c', dependencies: disks_dep))
 
 writes_dep = declare_dependency(dependencies: [domain_files_dep, storage_dep], link_with: static_library('writes',
-        'writes/disk-record.c', 'writes/disk-search.c', 'writes/write-rule.c', dependencies: [domain_files_dep, storage_dep]))
+        'writes/connections.c', 'writes/disk-record.c', 'writes/disk-search.c', 'writes/instance-ids.c', 'writes/write-rule.c',
+        dependencies: [domain_files_dep, storage_dep]))
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {

@@ -19,7 +19,7 @@
 #     fail_with_writes             the storage fails, and each guest submits a write
 #     end_guests                   those that end before the request
 #     fence_rows                   asks $asked [h1], and then writes to each disk as the guest's successor
-#     judge_rows                   the storage returns; checks the disks and the next fence, and removes the domains
+#     judge_rows                   the storage returns; checks the disks, the next fence and a start, and removes the domains
 #   guest_start DOMAIN DISK [IO CACHE [MADE]]   starts such a domain without a row
 #   guest_writes DOMAIN DISK BYTE [BLOCK]       succeeds once that write is on the disk
 #   port_of DOMAIN, has_no_connection DOMAIN    the port of a row's NBD server; succeeds once h1 has forgotten the connection to it
@@ -168,15 +168,19 @@ fence_row() { # DOMAIN
         [[ $result = [-0] ]] || seconds=5 # it would wait for the same evidence
         echo "$result $(request status "$1" $seconds)" >"$scratch/answers-$1"
         block_holds "data-$1" 11 || touch "$scratch/arrived-$1"
-        head -c 4096 /dev/zero | tr '\0' '\125' | dd of="${disk_file[data-$1]}" bs=4096 seek=1 iflag=fullblock conv=notrunc status=none
+        successor_writes "data-$1"
 }
 
 fence_rows() {
         for_each_row fence_row
 }
 
+port_of_disk() { # DISK
+        grep -oP "port='\K[0-9]+" <<<"${disk_element[$1]}"
+}
+
 port_of() { # DOMAIN
-        grep -oP "port='\K[0-9]+" <<<"${disk_element[data-$1]}"
+        port_of_disk "data-$1"
 }
 
 has_no_connection() { # DOMAIN
@@ -228,6 +232,11 @@ fence_again() { # DOMAIN
         request off "$1" 60 >"$scratch/again-$1"
 }
 
+start_again() { # DOMAIN
+        wait_until 60 has_cleaned_up h1 "$1" && host h1 timeout 60 virsh -q create --paused "/run/$1.xml" >"$scratch/started-$1" 2>&1
+        echo $? >>"$scratch/started-$1"
+}
+
 remove_row() { # DOMAIN
         host h1 timeout 60 virsh -q "destroy $1; undefine $1" >/dev/null 2>&1
 }
@@ -245,6 +254,10 @@ judge_rows() {
                 judge_row "$name" "$text"
                 check_equal "$text: off succeeds once the storage is back" 0 "$(<"$scratch/again-$name")"
                 [ $n_failed = "$failed_before" ] || audit "$asked" -o cat "FENCE_TARGET=$name" | sed 's/^/#   /' >&2
+        done
+        for_each_row start_again
+        for name in "${rows[@]}"; do
+                check_equal "${row_text[$name]}${situation:+, $situation}: the guest starts again" 0 "$(grep -v -e '^$' -e created "$scratch/started-$name")"
         done
         for_each_row remove_row
         rows=() failures=()

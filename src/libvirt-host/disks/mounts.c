@@ -99,16 +99,20 @@ int mounts_parse(char *text, Mounts *ret) {
         return 0;
 }
 
-int mounts_read(const char *root, Mounts *ret) {
+int mounts_read_of(const char *root, pid_t pid, Mounts *ret) {
         _cleanup_free_ char *text = NULL;
         char path[PATH_MAX];
 
-        (void) snprintf(path, sizeof(path), "%s/proc/1/mountinfo", root);
+        (void) snprintf(path, sizeof(path), "%s/proc/%d/mountinfo", root, (int) pid);
         ssize_t n = read_file_alloc(AT_FDCWD, path, MOUNTINFO_MAX, &text);
         int r = n < 0 ? (int) n : mounts_parse(text, ret);
         if (r >= 0)
                 (void) TAKE(text, NULL);
         return r;
+}
+
+int mounts_read(const char *root, Mounts *ret) {
+        return mounts_read_of(root, 1, ret);
 }
 
 static const Mount *find_child(const Mounts *m, const Mount *parent, const char *point, size_t n) {

@@ -34,6 +34,7 @@ int mounts_parse(char *text, Mounts *ret);
 
 /* Reads PID 1's table, since a sandbox has other mounts. root: as in path_resolve(). */
 int mounts_read(const char *root, Mounts *ret);
+int mounts_read_of(const char *root, pid_t pid, Mounts *ret);
 
 /* The path must be absolute, without symbolic links, ".." or repeated slashes. NULL if the table has no root. */
 const Mount *mounts_find(const Mounts *m, const char *path);

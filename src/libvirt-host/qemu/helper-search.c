@@ -11,6 +11,10 @@
 #include <limits.h>
 #include <stdio.h>
 
+#define TEARDOWN_WITH_DEVICE                                                                            \
+        "domain[" ASYNC_TEARDOWN "][devices/hostdev[@type != 'scsi'] | devices/disk[@type = 'nvme'] | " \
+        "devices/interface[(. | actual)/@type = 'hostdev' or @type = 'vdpa']]"
+
 enum { HELPERS_MAX = 1024 };
 
 typedef struct Search {
@@ -128,6 +132,26 @@ static int add_pr_helper(Search *search, const xmlNode *reservations) {
         return add_from_lib_dir(search, "pr-helper0");
 }
 
+/* By its name, since it has another parent after a crash. */
+static int add_teardown(Search *search, const xmlNode *domain) {
+        _cleanup_(closedirp) DIR *proc = opendir(search->qemu->proc);
+        char name[32];
+        pid_t pid = 0;
+        int r;
+
+        if (!proc)
+                return -errno;
+        (void) snprintf(name, sizeof(name), "cleanup/%d", (int) search->qemu_pid);
+        while ((r = process_next(proc, &pid)) > 0) {
+                ProcessStat stat;
+
+                if (process_stat(dirfd(proc), pid, &stat) >= 0 && streq(stat.comm, name) &&
+                        !was_found(search, pid) && (r = add_process(search, pid, &stat)) < 0)
+                        break;
+        }
+        return r;
+}
+
 /* libvirt's other helpers (passt, slirp-helper, vhost-user-gpu, dbus-daemon, qemu-rdp) have no storage open. */
 static const struct {
         const char *text; /* is in every status that has a match */
@@ -139,6 +163,8 @@ static const struct {
         { "<tpm", "domain/devices/tpm/backend[@type = 'emulator']", add_swtpm },
         { "<nbdkit", "//privateData/nbdkit/pidfile", add_nbdkit },
         { "<reservations", "(//source/reservations[@managed = 'yes'])[1]", add_pr_helper },
+        { "<async-teardown", TEARDOWN_WITH_DEVICE, add_teardown },
+        { ":commandline", TEARDOWN_WITH_DEVICE, add_teardown },
 };
 
 /* Saves parsing the status of most domains. */

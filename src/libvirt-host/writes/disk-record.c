@@ -15,6 +15,7 @@
 
 #define KEY_FORMAT   "disk.%d.%" PRIx32 ".%u"
 #define FINAL_PREFIX "final."
+#define IDS_FORMAT   "ids.%d"
 
 enum { LINK_NAME_SIZE = 48, ADD_ATTEMPTS_MAX = 3 };
 
@@ -124,6 +125,7 @@ int disk_record_each(const QemuDomain *qemu, DiskVisitor visit, void *userdata) 
 typedef struct Selection {
         pid_t ignored_qemu_pid;
         char list[PATH_MAX];
+        bool has_stalled_server;
 } Selection;
 
 static bool is_selected(const Selection *selection, const RecordedDisk *disk) {
@@ -144,6 +146,8 @@ static int append_description(const QemuDomain *qemu, const RecordedDisk *disk, 
         size_t n = strlen(list);
 
         (void) snprintf(target, sizeof(target), "%s (", disk->target);
+        if (is_selected(selection, disk) && disk->traits.medium == MEDIUM_STALLED_SERVER)
+                selection->has_stalled_server = true;
         if (is_selected(selection, disk) && !strstr(list, target))
                 ellipsize(list + n, PATH_MAX - n, "%s%s%s)", n > 0 ? ", " : "", target,
                         streq(disk->place, ANY_SERVER) ? "network" : disk->place);
@@ -155,7 +159,8 @@ void disk_record_describe(const QemuDomain *qemu, pid_t ignored_qemu_pid, char *
 
         (void) disk_record_each(qemu, append_description, &selection);
         utf8_make_printable(selection.list, strlen(selection.list));
-        ellipsize(ret, size, "%s", selection.list);
+        ellipsize(ret, size, "%s%s", selection.list,
+                selection.has_stalled_server ? ", whose server has stalled and needs a restart" : "");
 }
 
 int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid) {
@@ -172,4 +177,59 @@ void disk_record_forget_final(const QemuDomain *qemu) {
         for (const struct dirent *entry; dir && (entry = readdir(dir));)
                 if (starts_with(entry->d_name, FINAL_PREFIX))
                         (void) unlinkat(dirfd(dir), entry->d_name, 0);
+}
+
+/* The IDs of an instance are the numbers THREADS PRIVATE_DEV CGROUP..., in hexadecimal. */
+
+static_assert(sizeof(" ffffffff") * (INSTANCE_CGROUPS_MAX + 3) <= PATH_MAX);
+
+static const char *ids_name(pid_t qemu_pid, char ret[static LINK_NAME_SIZE]) {
+        (void) snprintf(ret, LINK_NAME_SIZE, IDS_FORMAT, (int) qemu_pid);
+        return ret;
+}
+
+void disk_record_set_ids(const QemuDomain *qemu, pid_t qemu_pid, const InstanceIds *ids) {
+        _cleanup_close_ int dir = helper_record_open(qemu, false);
+        char name[LINK_NAME_SIZE], text[PATH_MAX];
+        size_t n = (size_t) snprintf(
+                text, sizeof(text), "%" PRIx32 " %" PRIx64, ids->threads, (uint64_t) ids->private_dev);
+
+        for (size_t i = 0; i < ids->n_cgroups; i++)
+                n += (size_t) snprintf(text + n, sizeof(text) - n, " %" PRIx32, ids->cgroups[i]);
+        (void) ids_name(qemu_pid, name);
+        if (dir >= 0)
+                (void) unlinkat(dir, name, 0);
+        if (ids->private_dev != 0 || ids->n_cgroups > 0)
+                (void) add_link(qemu, name, text);
+}
+
+InstanceIds disk_record_get_ids(const QemuDomain *qemu, pid_t qemu_pid) {
+        _cleanup_close_ int dir = helper_record_open(qemu, false);
+        char name[LINK_NAME_SIZE], text[PATH_MAX] = "", *rest = text;
+        InstanceIds ids = {};
+
+        if (dir < 0 || readlinkat(dir, ids_name(qemu_pid, name), text, sizeof(text) - 1) < 0)
+                return ids;
+        ids.threads = (uint32_t) strtoul(rest, &rest, 16);
+        ids.private_dev = (dev_t) strtoull(rest, &rest, 16);
+        while (rest[0] == ' ' && ids.n_cgroups < INSTANCE_CGROUPS_MAX)
+                ids.cgroups[ids.n_cgroups++] = (uint32_t) strtoul(rest, &rest, 16);
+        return ids;
+}
+
+static int stop_at_instance(const QemuDomain *qemu, const RecordedDisk *disk, void *qemu_pid) {
+        return disk->key.qemu_pid == *(const pid_t *) qemu_pid;
+}
+
+void disk_record_prune(const QemuDomain *qemu) {
+        _cleanup_(closedirp) DIR *dir = open_entries(qemu);
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                pid_t pid;
+
+                if (sscanf(entry->d_name, IDS_FORMAT, &pid) == 1 && qemu_has_uuid(qemu, pid) <= 0 &&
+                        disk_record_each(qemu, stop_at_instance, &pid) == 0)
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+        }
+        helper_record_prune(qemu);
 }

@@ -5,12 +5,15 @@
  * in the record until fenced-change has seen its writes end. Root writes the record, and every user can read it. */
 
 #include "qemu/pid-file.h"
+#include "writes/instance-ids.h"
 #include "writes/write-rule.h"
 
 #include <limits.h>
 
-/* For a server whose address the definition does not tell. */
+/* For the servers to which those of the definition refer QEMU. */
 #define ANY_SERVER "*"
+/* For a SCSI generic device, which has no target. */
+#define HOSTDEV_TARGET "hostdev"
 
 typedef struct DiskKey {
         pid_t qemu_pid; /* identifies the instance; 0 if the disk comes from the stored definition */
@@ -48,3 +51,11 @@ void disk_record_describe(const QemuDomain *qemu, pid_t ignored_qemu_pid, char *
 int disk_record_set_final(const QemuDomain *qemu, pid_t qemu_pid);
 [[nodiscard]] bool disk_record_is_final(const QemuDomain *qemu, pid_t qemu_pid);
 void disk_record_forget_final(const QemuDomain *qemu);
+
+/* Replaces those of the instance. After a failure, it has none. */
+void disk_record_set_ids(const QemuDomain *qemu, pid_t qemu_pid, const InstanceIds *ids);
+/* All zero if there are none. */
+InstanceIds disk_record_get_ids(const QemuDomain *qemu, pid_t qemu_pid);
+
+/* Forgets the IDs of the instances that have neither a process nor a disk left, and then calls helper_record_prune(). */
+void disk_record_prune(const QemuDomain *qemu);

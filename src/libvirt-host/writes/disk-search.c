@@ -4,11 +4,11 @@
 
 #include "basic/file-io.h"
 #include "basic/hash.h"
-#include "basic/ip-address.h"
 #include "basic/pidfd.h"
 #include "disks/pool.h"
 #include "qemu/domain-files.h"
 #include "qemu/halted.h"
+#include "qemu/helper-search.h"
 #include "qemu/procfs.h"
 #include "qemu/relabel.h"
 #include "storage/boot-device.h"
@@ -19,18 +19,20 @@
 #include <stdio.h>
 #include <sys/sysmacros.h>
 
-/* Every image that QEMU has open for writing. The writes to a transient disk are discarded. */
+/* Every image that QEMU has open for writing, and every folder that the guest may write. The writes to a transient disk are discarded. */
 #define WRITTEN_SOURCES                                                                                  \
         "(devices/disk[not(readonly or transient)] | devices/hostdev[@type = 'scsi' and not(readonly)])" \
-        "//source[not(ancestor::backingStore or ancestor::reservations or ancestor::privateData)]"
+        "//source[not(ancestor::backingStore or ancestor::reservations or ancestor::privateData)]"       \
+        " | devices/filesystem[not(readonly)]/source[@dir]"
 
 /* These can write until QEMU has closed them. */
 #define PASSED_DEVICES                                                                                              \
         "devices/hostdev[@type != 'scsi'] | devices/interface[(. | actual)/@type = 'hostdev' or @type = 'vdpa'] | " \
         "devices/disk[@type = 'nvme' or @type = 'dir' or starts-with(@type, 'vhost')] | devices/filesystem[not(readonly)]"
 
-#define ASYNC_TEARDOWN \
-        "features/async-teardown[@enabled = 'yes'] | *[local-name() = 'commandline']/*[contains(@value, 'async-teardown')]"
+/* libvirt leaves an nbdkit that it starts after the guest in its own cgroup. */
+#define NBDKIT  ".//privateData/nbdkit/pidfile"
+#define THREADS "../vcpus/vcpu/@pid | iothreads | iothreadids/iothread/@id | " NBDKIT
 
 enum { PASSED_SOURCE = 0 }; /* one entry stands for all of them */
 
@@ -132,6 +134,31 @@ static void add_path(DiskSearch *search, const char *path) {
         add_disk(search, medium_of(mount), mount_is_single_host(mount), file.path);
 }
 
+static void add_folder_on(DiskSearch *search, const Mount *mount, const char *path) {
+        if (medium_of(mount) != MEDIUM_NETWORK_FS || streq(mount->type, "autofs") ||
+                mounts_find(&search->storage.mounts, path) != mount)
+                return;
+        search->disk.device = mount_device(mount);
+        search->disk.key.part =
+                hash32_add(hash32_add(HASH32_INIT, mount->device), path); /* mounts come and go */
+        add_disk(search, MEDIUM_NETWORK_FS, false, path);
+}
+
+/* virtiofsd and QEMU's 9p server leave dirty pages. Other file systems write those before they let another host at a file. */
+static void add_folder(DiskSearch *search, const char *path) {
+        const Mounts *mounts = &search->storage.mounts;
+        ResolvedPath folder;
+        const Mount *mount = resolve(&search->storage, path, &folder);
+
+        if (!mount)
+                return;
+        add_folder_on(search, mount, folder.path);
+        size_t n = streq(folder.path, "/") ? 0 : strlen(folder.path);
+        for (const Mount *m = mounts->list; m < mounts->list + mounts->n; m++)
+                if (strncmp(m->point, folder.path, n) == 0 && m->point[n] == '/')
+                        add_folder_on(search, m, m->point);
+}
+
 /* adapter: a number, or "*" for the disks with this address on all adapters. */
 static void add_scsi_disks(DiskSearch *search, const char *adapter, const char *address) {
         char pattern[PATH_MAX];
@@ -154,7 +181,7 @@ static void add_scsi_disks(DiskSearch *search, const char *adapter, const char *
 static const struct {
         const char *protocol;
         uint16_t port; /* the default of the servers that the definition names; 0 if they get no writes */
-        uint16_t first_other, last_other; /* the ports of the servers to which those refer QEMU */
+        uint16_t first_other, last_other; /* the default ports of the servers to which those refer QEMU */
 } protocols[] = {
         { "gluster", 0, 49152, 60999 },
         { "iscsi", 3260, 3260, 3260 },
@@ -184,9 +211,6 @@ static void add_servers(DiskSearch *search, const xmlNode *source, const char *p
                                         ?: is_known ? protocols[i].port
                                                     : 0;
                 add_server(search, xml_get(n, "name"), port, port ?: UINT16_MAX);
-                /* The name may have had another address when QEMU connected. */
-                if (port > 0 && !address_parse(xml_get(n, "name"), &(Address){}))
-                        add_server(search, ANY_SERVER, port, port);
         }
         if (is_known && protocols[i].first_other > 0)
                 add_server(search, ANY_SERVER, protocols[i].first_other, protocols[i].last_other);
@@ -271,6 +295,7 @@ static uint32_t hash_source(const xmlNode *source) {
         uint32_t hash = hash_attributes(HASH32_INIT, xml_child(device_of(source), "target"));
 
         hash = hash_attributes(hash, xml_child(device_of(source), "driver"));
+        hash = hash32_add(hash, xml_get(source, "dir"));
         for (size_t i = 0; i < ELEMENTSOF(children); i++)
                 hash = hash_attributes(hash, xml_child(source, children[i]));
         return hash_attributes(hash, source);
@@ -278,13 +303,14 @@ static uint32_t hash_source(const xmlNode *source) {
 
 static void add_source(DiskSearch *search, const xmlNode *source) {
         const xmlNode *device = device_of(source), *driver = xml_child(device, "driver");
-        const char *target = xml_get(xml_child(device, "target"), "dev"),
+        bool is_folder = xml_is_element(device, "filesystem");
+        const char *target = is_folder ? "filesystem" : xml_get(xml_child(device, "target"), "dev"),
                    *path = xml_get(source, "file")[0] ? xml_get(source, "file") : xml_get(source, "dev");
 
         search->disk.key.source = hash_source(source);
         search->disk.key.part = 0;
         search->is_shared_image = false;
-        COPY_STRING(search->disk.target, target[0] ? target : "hostdev");
+        COPY_STRING(search->disk.target, target[0] ? target : HOSTDEV_TARGET);
         search->is_shareable = xml_child(device, "shareable");
         search->is_own_boot_image = source->parent == search->boot_device && !search->is_shareable;
         /* The kernel waits for Linux AIO when the address space goes, which the teardown process keeps. It never waits for io_uring. */
@@ -294,7 +320,9 @@ static void add_source(DiskSearch *search, const xmlNode *source) {
                 .is_awaited = !xml_is(driver, "io", "io_uring") &&
                               !(xml_is(driver, "io", "native") && search->has_async_teardown),
         };
-        if (xml_get(source, "protocol")[0])
+        if (is_folder)
+                add_folder(search, xml_get(source, "dir"));
+        else if (xml_get(source, "protocol")[0])
                 add_servers(search, source, xml_get(source, "protocol"));
         else if (path[0] == '/') /* later versions of libvirt also store that of a volume */
                 add_path(search, path);
@@ -380,6 +408,32 @@ static bool is_restored(const xmlNode *source) {
         return false;
 }
 
+static uint32_t hash_threads(xmlNodePtr domain) {
+        _cleanup_nodes_ xmlXPathObjectPtr threads = xml_select(domain, THREADS, "");
+        uint32_t hash = HASH32_INIT;
+        const xmlNode *thread;
+
+        for (int i = 0; (thread = xml_item(threads, i)); i++) {
+                _cleanup_(xmlFreep) xmlChar *text = xmlNodeGetContent(thread);
+
+                hash = hash32_add(hash32_add(hash, text ? (const char *) text : ""), "/");
+        }
+        return hash;
+}
+
+/* Also without a shared disk, since one may be attached later. A thread that was added since has a cgroup that the record lacks. */
+static void record_ids(const DiskSearch *search, pid_t qemu_pid, xmlNodePtr domain) {
+        InstanceIds ids = instance_ids_find(search->storage.root, &search->storage.mounts, qemu_pid);
+
+        ids.threads = hash_threads(domain);
+        if (xml_first(domain, NBDKIT, ""))
+                ids.n_cgroups = 0;
+        if (instance_state(search->qemu, qemu_pid) == INSTANCE_RUNNING)
+                disk_record_set_ids(search->qemu, qemu_pid, &ids);
+        else if (disk_record_get_ids(search->qemu, qemu_pid).threads != ids.threads)
+                disk_record_set_ids(search->qemu, qemu_pid, &(InstanceIds){});
+}
+
 static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid, xmlNodePtr domain) {
         _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain, WRITTEN_SOURCES, "");
         DiskSearch search = { qemu, .has_async_teardown = xml_first(domain, ASYNC_TEARDOWN, ""),
@@ -390,6 +444,8 @@ static int record_disks(const char *root, const QemuDomain *qemu, pid_t qemu_pid
         if (r < 0)
                 return r;
         take_user(qemu, &search.disk, domain);
+        if (qemu_pid > 0)
+                record_ids(&search, qemu_pid, domain);
         search.may_halt = qemu_pid > 0 && has_image_on_file_server(&search, domain);
         bool is_relabelled = false;
         for (int i = 0; (source = xml_item(sources, i)); i++) {

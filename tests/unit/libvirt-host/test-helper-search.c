@@ -10,6 +10,7 @@
 #include "scratch.h"
 
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #define UUID  "00000000-0000-4000-8000-0000000000a1"
@@ -116,6 +117,20 @@ static int find_any(void) {
 static void kill_and_wait(void) {
         helper_record_kill(&domain, QEMU_PID, now_boottime());
         cr_assert_eq(helper_record_wait(&domain, QEMU_PID, DIES_USEC), 1);
+}
+
+Test(helper_search, the_teardown_process_counts_if_the_guest_has_a_device_of_the_host) {
+        cr_assert_eq(prctl(PR_SET_NAME, "cleanup/4242"), 0);
+        Daemon teardown = start_daemon("unrelated.pid", ALONE);
+        cr_assert_eq(prctl(PR_SET_NAME, "test"), 0);
+
+        write_status(UUID, "</devices><features><async-teardown enabled='yes'/></features><devices>");
+        cr_expect(helper_search(&domain, false) == 0 && find_any() == 0);
+        write_status(UUID,
+                "</devices><features><async-teardown enabled='yes'/></features><devices><hostdev type='pci'/>");
+        cr_expect(helper_search(&domain, false) == 0 && find_any() == 1);
+        kill_and_wait();
+        cr_expect(process_exits_within(teardown.pidfd, 0));
 }
 
 Test(helper_search, every_kind_of_helper_is_found_and_ended) {

@@ -352,18 +352,16 @@ Test(disk_search, a_boot_image_is_not_guarded_if_the_client_may_recover_lost_loc
 /* Servers, pools and host devices */
 
 Test(disk_search, a_server_is_recorded_with_its_port_and_a_name_may_stand_for_any_address) {
-        EXPECT(NETWORK("nbd", "<host name='nas' port='10810'/>"),
-                "vdb connection * 10810-10810; vdb connection nas 10810-10810");
+        EXPECT(NETWORK("nbd", "<host name='nas' port='10810'/>"), "vdb connection nas 10810-10810");
         EXPECT(NETWORK("nbd", "<host name='fd00::9'/>"), "vdb connection fd00::9 10809-10809");
-        EXPECT(NETWORK("nfs", "<host name='nas'/><identity user='+107'/>"),
-                "vdb connection * 2049-2049; vdb connection nas 2049-2049");
-        EXPECT(NETWORK("ssh", "<host name='nas'/>"), "vdb connection * 22-22; vdb connection nas 22-22");
+        EXPECT(NETWORK("nfs", "<host name='nas'/><identity user='+107'/>"), "vdb connection nas 2049-2049");
+        EXPECT(NETWORK("ssh", "<host name='nas'/>"), "vdb connection nas 22-22");
         cr_expect_not(may_halt());
 }
 
 Test(disk_search, an_unknown_protocol_without_a_port_may_use_any) {
         EXPECT(NETWORK("sheepdog", "<host name='a' port='7000'/><host name='b'/>"),
-                "vdb connection * 7000-7000; vdb connection a 7000-7000; vdb connection b 0-65535");
+                "vdb connection a 7000-7000; vdb connection b 0-65535");
 }
 
 Test(disk_search, a_server_that_refers_qemu_to_others_stands_for_their_ports) {
@@ -429,6 +427,99 @@ Test(disk_search, a_device_that_is_passed_through_counts_only_if_qemu_can_halt) 
                 "interface other passed through");
         EXPECT(NFS_BOOT FOLDER("<readonly/>") "<interface type='bridge'><source bridge='br0'/></interface>",
                 "");
+}
+
+#define FOLDER_AT(path, more)                                                                              \
+        "<filesystem type='mount'><driver type='virtiofs'/><source dir='" path "'/><target dir='a'/>" more \
+        "</filesystem>"
+
+Test(disk_search, a_folder_counts_for_each_file_server_that_it_reaches) {
+        EXPECT(BOOT FOLDER_AT("/mnt/nfs3/data", ""), "filesystem network-fs /mnt/nfs3/data");
+        EXPECT(BOOT FOLDER_AT("/mnt/nfs3/data", "<readonly/>"), "");
+        EXPECT(BOOT FOLDER_AT("/mnt/nfs3/a", "") FOLDER_AT("/mnt/nfs4", ""),
+                "filesystem network-fs /mnt/nfs3/a; filesystem network-fs /mnt/nfs4");
+        put("/proc/1/mountinfo",
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /srv/data rw - nfs nas:/a rw\n3 1 0:51 / /srv2 rw - nfs nas:/b rw\n");
+        EXPECT(FOLDER_AT("/srv", ""), "filesystem network-fs /srv/data");
+        put("/proc/1/mountinfo",
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / /srv/later rw - nfs nas:/c rw\n");
+        search(DEVICES(FOLDER_AT("/srv", "")));
+        expect_record("filesystem network-fs /srv/data; filesystem network-fs /srv/later");
+}
+
+/* What the kernel attributes to an instance */
+
+#define SCOPE "/machine.slice/machine-qemu\\x2d1\\x2dweb1.scope"
+
+static bool has_cgroup(const char *path) {
+        const InstanceIds ids = disk_record_get_ids(&domain, getpid());
+        char directory[PATH_MAX];
+        struct stat st;
+
+        (void) snprintf(directory, sizeof(directory), "/sys/fs/cgroup%s", path);
+        cr_assert_eq(stat(directory, &st), 0, "%s", directory);
+        return instance_has_cgroup(&ids, st.st_ino);
+}
+
+static void search_in_cgroup(const char *path) {
+        put("/proc/1/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:5 / /dev rw - devtmpfs udev rw\n"
+                                 "3 1 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n");
+        put("/sys/fs/cgroup" SCOPE "/libvirt/emulator/cgroup.threads", "1");
+        put("/sys/fs/cgroup" SCOPE "/libvirt/vcpu0/cgroup.threads", "2");
+        put("/sys/fs/cgroup/system.slice/libvirtd.service/cgroup.threads", "3");
+        put(own_file("cgroup"), "1:name=systemd:/\n0::%s\n", path);
+        search(DEVICES(BOOT));
+}
+
+Test(disk_search, the_cgroups_of_all_its_threads_are_recorded_and_no_shared_one) {
+        search_in_cgroup(SCOPE "/libvirt/emulator");
+        cr_expect(has_cgroup(SCOPE) && has_cgroup(SCOPE "/libvirt/emulator") &&
+                  has_cgroup(SCOPE "/libvirt/vcpu0"));
+        cr_expect_not(has_cgroup("/machine.slice"));
+        search_in_cgroup("/system.slice/libvirtd.service");
+        cr_expect_eq(disk_record_get_ids(&domain, getpid()).n_cgroups, 0);
+}
+
+Test(disk_search, the_cgroups_do_not_tell_the_connections_of_a_guest_with_nbdkit) {
+        search_in_cgroup(SCOPE "/libvirt/emulator");
+        search(DEVICES(DISK_OF("network", "",
+                "<source protocol='ssh' name='a'><privateData><nbdkit><pidfile>/a.pid</pidfile></nbdkit></privateData></source>",
+                "vdb", "")));
+        cr_expect_not(has_cgroup(SCOPE));
+}
+
+Test(disk_search, the_cgroups_outlast_the_exit_unless_a_thread_was_added) {
+        search_in_cgroup(SCOPE "/libvirt/emulator");
+        put(own_file("cmdline"), "other");
+        search(DEVICES(BOOT));
+        cr_expect(has_cgroup(SCOPE));
+        disk_record_forget_final(&domain);
+        search("<iothreads>1</iothreads>" DEVICES(BOOT));
+        cr_expect_not(has_cgroup(SCOPE));
+}
+
+Test(disk_search, the_cgroups_are_forgotten_after_the_process_and_its_last_disk) {
+        search_in_cgroup(SCOPE "/libvirt/emulator");
+        disk_record_prune(&domain);
+        cr_expect(has_cgroup(SCOPE), "it runs");
+        search(DEVICES(NETWORK("rbd", "")));
+        put(own_file("cmdline"), "other");
+        disk_record_prune(&domain);
+        cr_expect(has_cgroup(SCOPE), "it has a disk");
+        cr_assert_eq(disk_record_each(&domain, remove_entry, NULL), 0);
+        disk_record_prune(&domain);
+        cr_expect_not(has_cgroup(SCOPE));
+}
+
+Test(disk_search, only_a_dev_of_its_own_is_recorded) {
+        put(own_file("mountinfo"),
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:5 / /dev rw - devtmpfs udev rw\n");
+        search_in_cgroup(SCOPE);
+        cr_expect_eq(disk_record_get_ids(&domain, getpid()).private_dev, 0);
+        put(own_file("mountinfo"),
+                "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:77 / /dev rw - tmpfs devfs rw\n");
+        search_in_cgroup(SCOPE);
+        cr_expect_eq(disk_record_get_ids(&domain, getpid()).private_dev, makedev(0, 77));
 }
 
 /* The life of an instance */
