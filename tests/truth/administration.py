@@ -123,7 +123,8 @@ class Site:
         return self.last_action
 
     def fail_and_fence(self, node=None, is_forgotten=False, has_stale_member=False):
-        """is_forgotten: the hosts do not know which domain the node is. has_stale_member: the group has one that is no node."""
+        """is_forgotten: the hosts do not know which domain the node is. has_stale_member: the group has one that is no node. Returns
+        whether a cure has worked. For a while after a migration, the old name of a renamed domain may still do without one."""
         victim = node if is_forgotten or (node and self.rng.random() < P_SAME_NODE) else self.rng.choice(self.cluster)
         asker, host = self.rng.choice([other for other in self.cluster if other is not victim]), self.rng.choice(self.serving)
         self.start_all(self.cluster)
@@ -137,9 +138,10 @@ class Site:
         if self.rng.random() < P_LATE_MONITOR:
             time.sleep(self.rng.uniform(0, 3))
             asker.ask(host, 'monitor')
-        self.oracle.fence(asker, host, self.action(), victim, status if is_forgotten else None)
+        is_cured = self.oracle.fence(asker, host, self.action(), victim, status if is_forgotten else None)
         if self.oracle.violations:
             victim.domain.stop()
+        return is_cured
 
     def await_service(self):
         self.serving = list(self.hosts)
@@ -173,8 +175,8 @@ class Site:
         self.join(node)
         if not forgets:
             self.pair(node)
-        self.fail_and_fence(node, forgets)
-        if forgets and self.oracle.violations:
+        is_cured = self.fail_and_fence(node, forgets)
+        if forgets and not is_cured:
             self.pair(node)
 
     def remove(self, forgets):
@@ -191,8 +193,8 @@ class Site:
     def finish_replacement(self, node, old_name, forgets):
         if not forgets:
             self.pair(node, old_name)
-        self.fail_and_fence(node, forgets)
-        if forgets and self.oracle.violations:
+        is_cured = self.fail_and_fence(node, forgets)
+        if forgets and not is_cured:
             self.control('remove', 'web', old_name)
             self.pair(node)
 

@@ -67,15 +67,16 @@ class Oracle:
         return status == 0
 
     def fence(self, asker, host, action, victim, warning=None):
-        """warning: the status before the failure, if a command was forgotten for this node."""
+        """warning: the status before the failure, if a command was forgotten for this node. Returns whether a cure has worked."""
         if self.request(asker, host, action, victim):
-            return
+            return False
         if not warning:
             self.violations.append(f'{action} of {victim.name} has failed: {last_reason(host)}')
-            return
+            return False
         self.expect(not warning['fully_ready'], f'the refusal was not announced: {warning["summary"]}')
         status = status_of(host)
         self.expect(not status['ready'], f'the cluster is blocked, but the status says: {status["summary"]}')
         for command in cures(status):
             must(host.run('sh', '-c', command))
         self.expect(self.request(asker, host, action, victim), f'{victim.name} is not fenced after the cure {cures(status)}: {last_reason(host)}')
+        return not self.violations
