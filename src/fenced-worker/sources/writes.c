@@ -13,6 +13,8 @@
 #define BRIEF_USEC (500 * USEC_PER_MSEC)
 /* After a longer wait, the domain may have been started. */
 #define FRESH_USEC (50 * USEC_PER_MSEC)
+/* The reason for a wait can change, as when a server turns out to have stalled. */
+#define EXPLAIN_USEC (2 * USEC_PER_SEC)
 
 static bool is_hook_active(void) {
         return hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
@@ -69,6 +71,16 @@ void observer_explain_wait(const Observer *o, Cause cause) {
         job_explain_wait(o->job, text);
 }
 
+static void explain_if_changed(const Observer *o, char explained[static CAUSE_DISKS_SIZE]) {
+        char disks[CAUSE_DISKS_SIZE];
+
+        observer_describe_disks(o, CAUSE_WRITES_PENDING, disks);
+        if (streq(disks, explained))
+                return;
+        copy_string_sized(explained, CAUSE_DISKS_SIZE, disks);
+        observer_explain_wait(o, CAUSE_WRITES_PENDING);
+}
+
 /* A kill has no limit. If it failed, its retry could not tell that the guest has ended here, and a reboot would lose its restart. */
 static ChangeReply await_writes(Observer *o, ReadDepth depth) {
         WorkerJob *input = &o->job->input;
@@ -79,13 +91,16 @@ static ChangeReply await_writes(Observer *o, ReadDepth depth) {
         bool needs_time = reply.error == VIR_ERR_OPERATION_TIMEOUT || reply.error == VIR_ERR_RESOURCE_BUSY;
         if (!needs_time || input->kind != WORKER_JOB_ACT || input->request.action == ACTION_ON)
                 return reply;
-        observer_explain_wait(o, CAUSE_WRITES_PENDING);
+        char explained[CAUSE_DISKS_SIZE] = "";
+        explain_if_changed(o, explained);
         if (!o->job->granted)
                 return ask_for_writes(o, depth, usec_until(input->deadline_usec - KILL_REPLY_MARGIN_USEC));
         intent_set_delayed(o->uuid, true);
-        /* fenced-change may be stopped meanwhile. */
-        while ((reply = ask_for_writes(o, depth, JOB_FINISH_USEC)).error != 0)
-                (void) loop_wait(-1, NULL, now_monotonic() + BRIEF_USEC);
+        while ((reply = ask_for_writes(o, depth, EXPLAIN_USEC)).error != 0) {
+                explain_if_changed(o, explained);
+                if (reply.error != VIR_ERR_OPERATION_TIMEOUT) /* fenced-change may be stopped meanwhile */
+                        (void) loop_wait(-1, NULL, now_monotonic() + BRIEF_USEC);
+        }
         input->deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         return reply;
 }
