@@ -3,7 +3,7 @@
 # Fences under real KVM, on the emulated processor of a host of tools/vm-host. kvm-inside.sh has the guests, and judges each fence by the
 # kernel's trace and by the bytes on the guest's disk.
 #
-#   kvm_up RELEASE [KERNEL-OPTION...]   boots a host in $vm_dir, and installs $BUILD
+#   kvm_up RELEASE [KERNEL-OPTION...]   boots a host in $vm_dir, and installs $BUILD. $kvm_image is the kind of its image [kvm]
 #   kvm COMMAND                         runs a shell command there, with the functions of kvm-inside.sh
 #   check_row NAME COMMAND              the same as a check, which logs the output
 #   linux_guest_rows, device_rows       the tables
@@ -21,7 +21,7 @@ check_row() {
 }
 
 kvm_up() {
-        vm_image=$("$top/tools/vm-image" "$1-kvm") || die "no image of $1"
+        vm_image=$("$top/tools/vm-image" "$1-${kvm_image:-kvm}") || die "no image of $1"
         mkdir -p "$vm_dir/share"
         DESTDIR=$scratch/build meson install -C "$BUILD" --no-rebuild --quiet >&2 || die "nothing to install"
         tar -C "$scratch/build" -cf "$vm_dir/share/build.tar" --exclude=./usr/share/{doc,man} .

@@ -160,6 +160,33 @@ gluster_attach() {
         in_filer gluster volume start images && mount --mkdir -t glusterfs $filer:/images /gluster && make_volumes /gluster
 }
 
+# --- DRBD, for kvm-writes: /dev/drbd1 and up are primary, and their peers have the minors from 101 ---
+drbd_stored() { echo "/srv/filer/drbd$((100 + $1)).img"; }
+drbd_cut() { nft 'table ip cut { chain in { type filter hook input priority 0; tcp dport 7700-7800 drop; tcp sport 7700-7800 drop; }; }'; }
+drbd_heal() { nft delete table ip cut; }
+
+# The timeouts are the longest, so that the path is cut for less.
+drbd_node_up() { # FIRST-MINOR OTHER-FIRST-MINOR VOLUMES
+        local n loop
+        drbdsetup new-resource "node$1" || return
+        for n in $(seq $(($1 + 1)) $(($1 + $3))); do
+                truncate -s 8M "/srv/filer/drbd$n.img" && loop=$(losetup -f --show "/srv/filer/drbd$n.img") &&
+                        drbdmeta --force "$n" v08 "$loop" internal create-md && drbdsetup new-minor "node$1" "$n" $((n - $1)) &&
+                        drbdsetup attach "$n" "$loop" "$loop" internal || return
+        done
+        drbdsetup connect "node$1" "ipv4:127.0.0.1:$((7700 + $1))" "ipv4:127.0.0.1:$((7700 + $2))" --protocol=C --ko-count=0 --timeout=600 \
+                --ping-int=120 --ping-timeout=300
+}
+
+drbd_up() { # VOLUMES
+        local n
+        modprobe drbd && mkdir -p /srv/filer && drbd_node_up 0 100 "$1" && drbd_node_up 100 0 "$1" || return
+        for n in $(seq "$1"); do
+                retry 40 sh -c "drbdsetup cstate $n | grep -qx Connected" && drbdsetup new-current-uuid "$n" --clear-bitmap && drbdsetup primary "$n" ||
+                        return
+        done
+}
+
 attach() {
         case $1 in
         iscsi) iscsi_attach "$1" ;;

@@ -39,12 +39,12 @@ stages = {
         'admin': {'groups': 'unit lab guest networks hosts operator resources doctor bmc package ansible cockpit bench',
                 'needs': ['programs', 'packages']},
         'cluster': {'groups': 'unit lab networks hosts operator resources doctor bmc repository', 'needs': ['programs']},
-        'lab': {'groups': 'unit lab guest hosts tpm doctor ansible', 'needs': ['programs']},
+        'lab': {'groups': 'unit lab guest hosts tpm doctor ansible ceph', 'needs': ['programs']},
         'truth': {'groups': 'unit lab guest hosts bmc', 'needs': ['programs'], 'program': true, 'priority': alone},
         'long': {'groups': 'unit history lab guest networks hosts operator resources doctor bmc', 'needs': ['programs']},
         'vm': {'groups': 'unit package lab guest corosync doctor vm cross', 'needs': ['programs', 'packages', 'other-packages'],
                 'seconds': 5400},
-        'testing': {'groups': 'unit lab guest hosts tpm doctor roots', 'needs': ['programs', 'testing-root']},
+        'testing': {'groups': 'unit lab guest hosts tpm doctor roots ceph', 'needs': ['programs', 'testing-root']},
         'pacemaker': {'groups': 'unit lab hosts vm doctor', 'needs': ['programs', 'pacemaker-root']},
         'releases': {'groups': 'roots', 'program': true, 'seconds': 43200},
 }
@@ -93,7 +93,7 @@ foreach stage, row : stages
                 # These install the build, and need no packages
                 sets = []
                 foreach script : scripts
-                        sets += [[[script], script.startswith('vm/kvm') ? {'groups': 'unit lab guest vm', 'needs': ['programs']} : {}]]
+                        sets += [[[script], script.startswith('vm/kvm') ? {'groups': 'unit lab guest vm ceph', 'needs': ['programs']} : {}]]
                 endforeach
         elif stage == 'pacemaker'
                 sets = [[['cluster/device-timing'] + scripts, testing]]
