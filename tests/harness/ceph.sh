@@ -3,7 +3,7 @@
 # A Ceph cluster of one host, "san", with its data in memory, on top of tests/lib.sh. Its OSD does not have the default ports.
 #
 #   ceph_up                        starts a monitor and an OSD on that host, and makes the pool "rbd"
-#   cephfs_up                      adds a file system, whose data are in that pool too
+#   cephfs_up                      adds a file system, whose data are in the pool "files"
 #   $osd_ports                     as nft takes them
 osd_ports=9000-9099
 
@@ -40,7 +40,8 @@ END
 cephfs_up() {
         host san sh -ec "mkdir -p /var/lib/ceph/mds/ceph-a
                 timeout 120 ceph osd pool create metadata 1 1
-                timeout 120 ceph fs new images metadata rbd --force
+                timeout 120 ceph osd pool create files 1 1
+                timeout 120 ceph fs new images metadata files
                 systemd-run -q --unit=ceph-metadata ceph-mds -f -i a" >&2 || die "CephFS does not start"
         wait_until 120 host san sh -c 'ceph mds stat | grep -q up:active' || die "the metadata server does not start"
 }

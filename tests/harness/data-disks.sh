@@ -16,7 +16,7 @@
 #   iscsi_host=NAME                the host of the iSCSI disks that are made from now on [san]
 #   fuse_up HOST                   mounts /mnt/filer, which the last five kinds need
 #   disk_make HOST KIND NAME       sets ${disk_file[NAME]} to the file with the disk's bytes, as a path here, and ${disk_source[NAME]} to
-#                                  its name in a domain's XML. In Ceph, ${disk_object[NAME]} has the bytes instead
+#                                  its name in a domain's XML. In Ceph, ${disk_object[NAME]} is their POOL/OBJECT
 #   disk_xml NAME IO CACHE         prints the disk as vdb, with the alias ua-data
 #   disk_bus=scsi                  makes that sdb, for the commands below too. A paused guest can give up only such a disk [virtio]
 #   teardown_xml                   prints the element of a domain that turns on QEMU's asynchronous teardown
@@ -79,7 +79,7 @@ export_rbd() { # NAME
         local prefix
         prefix=$(host san sh -ec "rbd create --size 1 --image-feature layering $1; rbd info --format json $1" | jq -er .block_name_prefix) ||
                 die "Ceph does not make $1"
-        disk_object[$1]=$prefix.0000000000000000 disk_source[$1]=rbd/$1
+        disk_object[$1]=rbd/$prefix.0000000000000000 disk_source[$1]=rbd/$1
         disk_element[$1]="<source protocol='rbd' name='rbd/$1'><host name='$(address san)' port='6789'/></source>"
 }
 
@@ -160,7 +160,7 @@ flush_command() {
 
 disk_bytes() { # NAME
         if [ -n "${disk_object[$1]:-}" ]; then
-                host san timeout 60 rados -p rbd get "${disk_object[$1]}" -
+                host san timeout 60 rados -p "${disk_object[$1]%/*}" get "${disk_object[$1]#*/}" -
         else
                 cat "${disk_file[$1]}"
         fi
@@ -172,7 +172,7 @@ block_holds() {
 
 successor_writes() {
         head -c 4096 /dev/zero | tr '\0' '\125' | if [ -n "${disk_object[$1]:-}" ]; then
-                host san timeout 60 rados -p rbd put "${disk_object[$1]}" - --offset 4096
+                host san timeout 60 rados -p "${disk_object[$1]%/*}" put "${disk_object[$1]#*/}" - --offset 4096
         else
                 dd of="${disk_file[$1]}" bs=4096 seek=1 iflag=fullblock conv=notrunc status=none
         fi
